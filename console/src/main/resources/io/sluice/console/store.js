@@ -13,7 +13,8 @@ export function onChange(listener) {
 /**
  * What is at a path of the API.
  *
- * @param everyMs how often it is loaded again, 0 for never
+ * @param {number | ((data: any) => number)} everyMs how often it is loaded again, 0 for never; a function gets the
+ *   last data
  * @param load another way to get it than a single request
  * @returns {data, problem}, both undefined at first
  */
@@ -43,7 +44,8 @@ async function fetchInto(path, entry, everyMs, load) {
   Object.assign(entry, answer, { shown: number });
   if (entries.get(path) !== entry) return;
   clearTimeout(entry.timer);
-  if (everyMs > 0) entry.timer = setTimeout(entry.again, everyMs);
+  const pauseMs = typeof everyMs === "function" ? everyMs(entry.data) : everyMs;
+  if (pauseMs > 0) entry.timer = setTimeout(entry.again, pauseMs);
   changed();
 }
 

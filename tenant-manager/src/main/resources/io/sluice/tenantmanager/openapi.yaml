@@ -6512,6 +6512,9 @@ components:
       additionalProperties: true
       required: [queues, count, complete]
       properties:
+        compared:
+          type: integer
+          description: The number of queues whose statistics the request has read. Poll less often if it is large.
         queues:
           type: array
           items:
@@ -7772,9 +7775,9 @@ components:
             - tenant-waits
             - tenant-held-back
             - backlog-grows
-            - consumer-hung
             - expiry-held
             - zone-risk
+            - consumer-hung
             - fine
         severity:
           type: string

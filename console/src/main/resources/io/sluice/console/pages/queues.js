@@ -20,6 +20,8 @@ import { deletedQueues } from "./deleted-queues.js";
 
 /** Each queue that is loaded counts as an operation of its tenant. This allows about 100 of them a second. */
 const MS_PER_QUEUE = 10;
+/** A search of all tenants reads the statistics of each queue that it compares. This allows 1,000 a second. */
+const MS_PER_COMPARED_QUEUE = 1;
 const TRAFFIC_SECONDS = 60;
 const FORMS = {
   work: "one consumer gets each message",
@@ -73,7 +75,7 @@ let lastSearch = { path: "", list: {} };
 /** Of all tenants. The server filters and sorts. @param {{query: URLSearchParams}} at */
 export function allQueues({ query }) {
   const path = `queues?limit=${MAX_ROWS}&${new URLSearchParams(wish(query))}`;
-  const list = use(path, 5_000);
+  const list = use(path, (found) => Math.max(5_000, MS_PER_COMPARED_QUEUE * (found?.compared ?? 0)));
   if (list.data || list.problem || !isDrawn()) lastSearch = { path, list };
   return html`<div class="title"><h1>Queues</h1></div>
     ${filters("queues", query, "Find a tenant, group or queue")}

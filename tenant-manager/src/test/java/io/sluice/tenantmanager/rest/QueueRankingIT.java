@@ -64,7 +64,7 @@ class QueueRankingIT {
 
         JsonObject busy = server.get("/queues?activity=busy&limit=2").json();
         assertThat(rows(busy)).containsExactly("t10/g/q1001 busy", "t15/g/q1500 busy");
-        assertThat(busy.getInteger("count")).isEqualTo(3);
+        assertThat(busy.getMap()).containsEntry("count", 3).containsEntry("compared", 10_800);
         assertThat(rows(server.get("/queues?activity=busy&find=T21/").json())).containsExactly("t21/g/q1898 busy");
         assertThat(rows(server.get("/queues?sort=waiting&limit=1").json())).containsExactly("t21/g/q1898 busy");
         assertThat(rows(server.get("/queues?limit=1").json())).containsExactly("t10/g/q1000 idle");

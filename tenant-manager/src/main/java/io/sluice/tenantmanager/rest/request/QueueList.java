@@ -101,7 +101,14 @@ public final class QueueList {
                         request.answer(
                                 200,
                                 () -> JsonObject.of(
-                                        "queues", new JsonArray(rows), "count", count, "complete", complete));
+                                        "queues",
+                                        new JsonArray(rows),
+                                        "count",
+                                        count,
+                                        "compared",
+                                        compared.size(),
+                                        "complete",
+                                        complete));
                     });
         });
     }
