@@ -11,25 +11,31 @@ groups:
           unless on (cluster, namespace, cluster_name, member) sluice_cluster_member_up
       - record: sluice:known_nodes
         expr: last_over_time(sluice_node_identity[1d]) unless sluice:removed_nodes
-      - alert: SluiceNodeDown
+      - record: sluice:targets
         expr: |
-          up{job="sluice"} == 0 unless on (cluster, namespace, job, instance)
+          up{job="sluice"} unless on (cluster, namespace, job, instance)
             (sluice:removed_nodes unless on (cluster, namespace, job, instance) sluice:known_nodes)
+      - record: sluice:members
+        expr: max by (cluster, namespace, cluster_name, member) (sluice_cluster_member_up)
+      - alert: SluiceNodeDown
+        expr: sluice:targets == 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "Node {{ $labels.instance }} is down, or refuses scrapes"
           runbook: operations/alert-runbooks.md#a-node-is-down-or-missing
       - alert: SluiceNodeMissing
-        # The first part finds members that do not report to the others, and the second those that left discovery.
+        # It finds members that do not report to the others, and members without a target. Nodes before version 0.6.0
+        # do not report their ids, so a member that was never scraped counts only while there are too few targets.
         expr: |
           (
-            max without (instance, pod) (sluice_cluster_member_up) == 0
-            or on (cluster, namespace, cluster_name, member)
-            max without (instance, pod) (sluice_cluster_member_up)
-              and on (cluster, namespace, cluster_name, member) sluice:known_nodes
-              unless on (cluster, namespace, cluster_name, member)
-                (sluice:known_nodes and on (cluster, namespace, job, instance) up)
+            sluice:members == 0
+            or (
+              sluice:members and on (cluster, namespace, cluster_name, member) sluice:known_nodes
+              or sluice:members and on (cluster, namespace)
+                count by (cluster, namespace) (sluice:members) > count by (cluster, namespace) (sluice:targets)
+            ) unless on (cluster, namespace, cluster_name, member)
+              (sluice:known_nodes and on (cluster, namespace, job, instance) up)
           )
           unless on (cluster, namespace, cluster_name, member)
             (sluice:known_nodes and on (cluster, namespace, job, instance) up == 0)
@@ -39,10 +45,13 @@ groups:
           summary: "Node {{ $labels.member }} is a member of its cluster, but is down or not scraped"
           runbook: operations/alert-runbooks.md#a-node-is-down-or-missing
       - alert: SluiceClusterMissing
+        # A target that is up without an identity is a node before version 0.6.0.
         expr: |
           group by (cluster, namespace, cluster_name) (sluice:known_nodes)
           unless group by (cluster, namespace, cluster_name)
             (sluice:known_nodes and on (cluster, namespace, job, instance) up == 1)
+          unless on (cluster, namespace)
+            (sluice:targets == 1 unless on (cluster, namespace, job, instance) sluice_node_identity)
           or on () absent(up{job="sluice"})
         for: 2m
         labels: {severity: page}
@@ -57,9 +66,11 @@ groups:
           summary: "Node {{ $labels.instance }} is unhealthy: {{ $labels.reason }}"
           runbook: operations/runbooks.md#a-node-is-unhealthy
       - alert: SluiceShardWithoutLeader
-        # The second part is for nodes before version 0.6.0.
+        # The parts with sluice_log_leading are for nodes before version 0.6.0.
         expr: |
-          max without (instance, pod) (sluice_cluster_leader_known) == 0
+          max by (cluster, namespace, cluster_name, log) (sluice_cluster_leader_known) == 0
+            unless on (cluster, namespace, log)
+              (sluice_log_leading == 1 unless on (cluster, namespace, job, instance) sluice_node_identity)
           or on (cluster, namespace, log)
           sum by (cluster, namespace, log) (sluice_log_leading) == 0
             unless on (cluster, namespace, log) sluice_cluster_leader_known

@@ -215,6 +215,70 @@ tests:
           - {labels: '{alertname="SluiceNodeMissing",namespace="unlisted",member="n2"}', value: 1}
           - {labels: '{alertname="SluiceNodeMissing",namespace="lost",member="n2"}', value: 1}
           - {labels: '{alertname="SluiceClusterMissing",namespace="gone"}', value: 1}
+  # The live member n2 was never scraped. In the other cluster, it is scraped, but has version 0.5.0.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="sluice",namespace="unscraped",instance="1"}', values: 1x20}
+      - {series: 'sluice_node_identity{job="sluice",namespace="unscraped",instance="1",member="n1"}', values: 1x20}
+      - {series: 'sluice_cluster_member_up{job="sluice",namespace="unscraped",instance="1",member="n1"}', values: 1x20}
+      - {series: 'sluice_cluster_member_up{job="sluice",namespace="unscraped",instance="1",member="n2"}', values: 1x20}
+      - {series: 'up{job="sluice",namespace="mixed",instance="1"}', values: 1x20}
+      - {series: 'sluice_node_identity{job="sluice",namespace="mixed",instance="1",member="n1"}', values: 1x20}
+      - {series: 'sluice_cluster_member_up{job="sluice",namespace="mixed",instance="1",member="n1"}', values: 1x20}
+      - {series: 'sluice_cluster_member_up{job="sluice",namespace="mixed",instance="1",member="n2"}', values: 1x20}
+      - {series: 'up{job="sluice",namespace="mixed",instance="2"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, namespace, member) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname, namespace, member) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="SluiceNodeMissing",namespace="unscraped",member="n2"}', value: 1}
+  # Targets have labels of their own. Only n2 has lost sight of n1, and of the leader.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="sluice",namespace="zones",instance="1",zone="a"}', values: 1x20}
+      - {series: 'sluice_node_identity{job="sluice",namespace="zones",instance="1",zone="a",member="n1"}', values: 1x20}
+      - series: 'sluice_cluster_member_up{job="sluice",namespace="zones",instance="1",zone="a",member="n1"}'
+        values: 1x20
+      - series: 'sluice_cluster_member_up{job="sluice",namespace="zones",instance="1",zone="a",member="n2"}'
+        values: 1x20
+      - {series: 'up{job="sluice",namespace="zones",instance="2",zone="b"}', values: 1x20}
+      - {series: 'sluice_node_identity{job="sluice",namespace="zones",instance="2",zone="b",member="n2"}', values: 1x20}
+      - series: 'sluice_cluster_member_up{job="sluice",namespace="zones",instance="2",zone="b",member="n1"}'
+        values: 0x20
+      - series: 'sluice_cluster_member_up{job="sluice",namespace="zones",instance="2",zone="b",member="n2"}'
+        values: 1x20
+      - series: 'sluice_cluster_leader_known{job="sluice",namespace="zones",instance="1",zone="a",log="control"}'
+        values: 1x20
+      - series: 'sluice_cluster_leader_known{job="sluice",namespace="zones",instance="2",zone="b",log="control"}'
+        values: 0x20
+    promql_expr_test:
+      - expr: count by (alertname, namespace, member) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+  # The only upgraded node knows no leader at first, and is then down. A node of version 0.5.0 leads meanwhile.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="sluice",namespace="upgrade",instance="1"}', values: 1x4 0x15}
+      - {series: 'sluice_node_identity{job="sluice",namespace="upgrade",instance="1",member="n1"}', values: 1x4 stale}
+      - series: 'sluice_cluster_member_up{job="sluice",namespace="upgrade",instance="1",member="n1"}'
+        values: 1x4 stale
+      - series: 'sluice_cluster_member_up{job="sluice",namespace="upgrade",instance="1",member="n2"}'
+        values: 1x4 stale
+      - series: 'sluice_cluster_leader_known{job="sluice",namespace="upgrade",instance="1",log="control"}'
+        values: 0x4 stale
+      - {series: 'up{job="sluice",namespace="upgrade",instance="2"}', values: 1x20}
+      - {series: 'sluice_log_leading{job="sluice",namespace="upgrade",instance="2",log="control"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, namespace, member) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, namespace, member) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SluiceNodeDown",namespace="upgrade"}', value: 1}
   # Prometheus has never found a node.
   - interval: 1m
     promql_expr_test:
