@@ -6514,6 +6514,7 @@ components:
       properties:
         compared:
           type: integer
+          format: int64
           description: The number of queues whose statistics the request has read. Poll less often if it is large.
         queues:
           type: array
