@@ -6531,6 +6531,10 @@ components:
       additionalProperties: true
       required: [queues, count, complete]
       properties:
+        compared:
+          type: integer
+          format: int64
+          description: The number of queues whose statistics the request has read. Poll less often if it is large.
         queues:
           type: array
           items:
@@ -7791,9 +7795,9 @@ components:
             - tenant-waits
             - tenant-held-back
             - backlog-grows
-            - consumer-hung
             - expiry-held
             - zone-risk
+            - consumer-hung
             - fine
         severity:
           type: string

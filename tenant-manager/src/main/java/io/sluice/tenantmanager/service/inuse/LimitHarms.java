@@ -101,7 +101,7 @@ record LimitHarms(
         return matches.stream()
                 .flatMap(match -> judgement
                         .findings(
-                                ItemNames.subscription(tenant.name(), match),
+                                ItemNames.subscription(tenant.name(), match.path()),
                                 "the new filter or selector of subscription '" + match.name() + "' of "
                                         + QueuePart.addressOf(match.parts()),
                                 rule)
