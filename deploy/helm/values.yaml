@@ -39,7 +39,7 @@ resources:
 # `kubectl delete statefulset --cascade=orphan` first: see "Grow the volumes" in the guide.
 storage:
   size: 20Gi
-  # Empty for the default class.
+  # Empty for the default class, and "-" for volumes without a class.
   className: ""
   labels: {}
   annotations: {}
@@ -229,6 +229,8 @@ serviceAccount:
 startupProbe: {}
 livenessProbe: {}
 readinessProbe: {}
+# Options of `sluice up` that are not settings, such as --new-secret.
+extraArgs: []
 # Lists as in a pod. A variable of extraEnv replaces the chart's own variable.
 extraEnv: []
 extraEnvFrom: []

@@ -7,4 +7,6 @@ until curl --silent --fail --noproxy '*' --max-time 5 --output /dev/null "$SLUIC
   sleep 5
 done
 # A generated secret would end up in the log of the pod.
-exec sluice apply --safe --no-generated-secrets "$@"
+sluice apply --safe --no-generated-secrets "$@" && exit
+echo "In the chart's values, tenants.allow gives --allow, and tenants.secretName gives the variables of secretEnv."
+exit 1

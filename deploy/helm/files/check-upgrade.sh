@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Fails if an upgrade would stop a node that the cluster needs.
-# Usage: check-upgrade.sh NAME DOMAIN:PORT REPLICAS SECONDS
+# Usage: check-upgrade.sh NAME DOMAIN:PORT REPLICAS SECONDS upgrade|rollback
 # It asks only /readyz, which needs no token, and which all releases have. It waits up to SECONDS for a pod.
 set -u
-name=$1 domain=$2 replicas=$3 patience=$4
+name=$1 domain=$2 replicas=$3 patience=$4 change=$5
 
 is_ready() {
   curl --silent --fail --noproxy '*' --max-time 3 --output /dev/null "http://$name-$1.$domain/readyz"
@@ -36,14 +36,16 @@ survey() {
 
 survey
 # A network policy can take some seconds to admit a new pod.
-while [[ -n $down && $SECONDS -lt $patience || -z $last_ready && $SECONDS -lt $((patience / 6)) ]]; do
+while [[ -n $down && $change == upgrade && $SECONDS -lt $patience ]] \
+  || [[ -z $last_ready && $SECONDS -lt $((patience / 6)) ]]; do
   sleep 2
   survey
 done
 check_surplus_pods
-if [[ -n $down ]]; then
+# A rollback is often the repair of a pod that is down.
+if [[ -n $down && $change == upgrade ]]; then
   echo "Nothing was changed: the upgrade would stop $last_ready while these pods are not ready:$down."
   echo "Repair them first. If the repair needs this upgrade, see 'A pod is down' in docs/operations/kubernetes.md."
   exit 1
 fi
-echo "The upgrade can begin. The last ready pod is: ${last_ready:-none}"
+echo "The $change can begin. The last ready pod is: ${last_ready:-none}"

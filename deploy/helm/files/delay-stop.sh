@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# The preStop hook of a node: returns when the cluster can do without the node. Usage: delay-stop.sh READY_NODES
+# The preStop hook of a node: returns when the cluster can do without the node.
+# Usage: delay-stop.sh READY_NODES REPLICAS
 # READY_NODES is a name that resolves to the pods that are ready and not terminating.
 # Kubernetes asks no disruption budget during a rolling update, but it waits for this script.
 set -u
-ready_nodes=$1 override=${TMPDIR:-/tmp}/stop-now
+ready_nodes=$1 replicas=$2 override=${TMPDIR:-/tmp}/stop-now
 # The node's options, such as the port of an agent, could keep a second JVM from starting.
 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 # The command shares the memory limit of the node.
@@ -25,6 +26,9 @@ is_ready() {
 all_nodes_stop() {
   ! getent ahosts "$ready_nodes" >/dev/null && getent ahosts kubernetes.default.svc >/dev/null
 }
+
+# Of pods that are told to stop together, the later ones go first, so that the earlier ones find them down.
+sleep $((5 * (replicas - 1 - ${POD_NAME##*-})))
 
 logged='' lonely_rounds=0
 until [[ -e $override ]] || reason=$(sluice node can-stop "$SLUICE_NODE_ID" 2>&1); do

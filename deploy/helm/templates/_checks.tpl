@@ -18,7 +18,19 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- $_ := include "sluice.bytes" .Values.storage.size }}
+{{- range $value := list "podSecurityContext" "containerSecurityContext" }}
+{{- if hasKey (get $.Values $value | default dict) "enabled" }}
+{{- fail (printf "%s.enabled: remove it; to let the platform choose the user, set omitUserIds" $value) }}
+{{- end }}
+{{- end }}
+{{- if lt (int64 (include "sluice.bytes" .Values.storage.size)) 1048576 }}
+{{- fail (printf "storage.size: '%v' is less than a megabyte; write it like 20Gi" .Values.storage.size) }}
+{{- end }}
+{{- /* All charts of a release share this map. Two aliases would have the same selector. */}}
+{{- if ne (.Release.SluiceChart | default .Template.BasePath) .Template.BasePath }}
+{{- fail "a release can contain this chart only once: install the second cluster as a release of its own" }}
+{{- end }}
+{{- $_ := set .Release "SluiceChart" .Template.BasePath }}
 {{- include "sluice.checkHeap" . }}
 {{- end }}
 
@@ -69,7 +81,7 @@
 {{- fail (printf "storage.size: %s; keep that size, or follow 'Grow the volumes' in %s" $cause $steps) }}
 {{- end }}
 {{- $class := $claim.storageClassName | default "" }}
-{{- if ne $class ($storage.className | default "") }}
+{{- if ne $class ($storage.className | default "" | trimPrefix "-") }}
 {{- $cause := printf "Kubernetes does not let an upgrade change the class '%s'" $class }}
 {{- $section := ternary "Restore a backup" "Change the storage class" (empty (include "sluice.isRedundant" .root)) }}
 {{- fail (printf "storage.className: %s; keep it, or follow '%s' in %s" $cause $section $steps) }}

@@ -93,6 +93,8 @@ ports:
 {{ include "sluice.probes" . }}
 {{- if (.Values.diagnosticMode).enabled }}
 command: [bash, -c, "trap 'exit 0' TERM; sleep infinity & wait"]
+{{- else if .Values.extraArgs }}
+args: {{- prepend .Values.extraArgs "up" | toYaml | nindent 2 }}
 {{- end }}
 {{- if include "sluice.guardsStop" . }}
 lifecycle:
@@ -101,6 +103,7 @@ lifecycle:
       command:
         {{- include "sluice.script" (dict "root" . "name" "delay-stop.sh") | nindent 8 }}
         - {{ include "sluice.name" . }}-ready.{{ .Release.Namespace }}.svc
+        - {{ int .Values.replicas | quote }}
 {{- end }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 volumeMounts:

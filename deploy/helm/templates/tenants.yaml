@@ -77,13 +77,13 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  # Without Helm, this is an ordinary job, which runs again only under another name.
+  # Without Helm, this is an ordinary job, which runs again only under another name, or after it was deleted.
   name: {{ $name | trunc 45 | trimSuffix "-" }}-tenants-{{ print $pod $tenants.definitions | sha256sum | trunc 8 }}
   {{- include "sluice.metadata" (dict "root" . "annotations" $hook) | nindent 2 }}
 spec:
   # A node may restart in the middle of a run, which can be repeated.
   backoffLimit: 1
   activeDeadlineSeconds: 3600
-  ttlSecondsAfterFinished: 86400
+  ttlSecondsAfterFinished: 600
   template: {{- $pod | nindent 4 }}
 {{- end }}

@@ -1,4 +1,7 @@
-{{- define "sluice.upgradeCheckPod" -}}
+{{- /* Takes root, and the change to check: upgrade or rollback. */}}
+{{- define "sluice.checkPod" -}}
+{{- $change := .change }}
+{{- with .root }}
 {{- /* The sidecar of a service mesh would keep the job from ending. */}}
 {{- $annotations := dict "sidecar.istio.io/inject" "false" "linkerd.io/inject" "disabled" }}
 {{- $metadata := dict "root" . "selector" (include "sluice.jobSelector" .) "annotations" $annotations -}}
@@ -22,40 +25,50 @@ spec:
         - {{ include "sluice.name" . }}-nodes.{{ .Release.Namespace }}.svc:7615
         - {{ int .Values.replicas | quote }}
         - "60"
+        - {{ $change }}
       resources:
         limits: {cpu: 100m, memory: 64Mi}
+{{- end }}
 {{- end }}
 {{- $name := include "sluice.name" . }}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $checksum := include "sluice.nodePod" . | sha256sum }}
-{{- $keepsPods := eq (dig "metadata" "annotations" "sluice/pod-checksum" "" $live) $checksum }}
-{{- $isEnabled := ne (toString (.Values.upgradeCheck).enabled) "false" }}
-{{- if and $isEnabled (gt (int .Values.replicas) 1) (not $keepsPods) }}
-{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- if .Values.networkPolicy.enabled }}
-{{- $early := dict "helm.sh/hook-weight" "-1" }}
-{{- $_ := set $early "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
+{{- $changes := list }}
+{{- if ne (dig "metadata" "annotations" "sluice/pod-checksum" "" $live) $checksum }}
+{{- $changes = append $changes "upgrade" }}
+{{- end }}
+{{- /* Only Helm rolls back, and it runs the hook of the revision to which it returns. */}}
+{{- if lookup "v1" "Secret" .Release.Namespace "" }}
+{{- $changes = append $changes "rollback" }}
+{{- end }}
+{{- if and (ne (toString (.Values.upgradeCheck).enabled) "false") (gt (int .Values.replicas) 1) }}
+{{- if and .Values.networkPolicy.enabled (has "upgrade" $changes) }}
+{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-1" }}
+{{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
 # The check runs before the release's policy is updated, and the policy of an earlier chart does not admit its pod.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ $name }}-check
-  {{- include "sluice.metadata" (dict "root" . "annotations" (merge $early $hook)) | nindent 2 }}
+  {{- include "sluice.metadata" (dict "root" . "annotations" $hook) | nindent 2 }}
 {{ include "sluice.networkPolicy" . }}
----
 {{- end }}
-{{- $pod := include "sluice.upgradeCheckPod" . }}
-{{- $_ := set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- range $change := $changes }}
+{{- $pod := include "sluice.checkPod" (dict "root" $ "change" $change) }}
+{{- $hook := dict "helm.sh/hook" (print "pre-" $change) "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+---
 # Kubernetes begins a rolling update at the last pod, whatever the state of the other pods.
 apiVersion: batch/v1
 kind: Job
 metadata:
   # Without Helm, this is an ordinary job. Its pod cannot be changed, so another pod needs another name.
   name: {{ $name | trunc 45 | trimSuffix "-" }}-check-{{ sha256sum $pod | trunc 8 }}
-  {{- include "sluice.metadata" (dict "root" . "annotations" $hook) | nindent 2 }}
+  {{- include "sluice.metadata" (dict "root" $ "annotations" $hook) | nindent 2 }}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: 900
   ttlSecondsAfterFinished: 3600
   template: {{- $pod | nindent 4 }}
+{{- end }}
 {{- end }}

@@ -14,6 +14,7 @@ from world.system import say
 SCENARIOS: dict[str, Callable[[Release], object]] = {
     "upgrade": upgrade.upgrade,
     "pod-is-down": upgrade.pod_is_down,
+    "pods-deleted-together": upgrade.pods_deleted_together,
     "wrong-upgrade": upgrade.wrong_upgrade,
     "tenants": tenants.tenants,
     "lost-volume": volumes.lost_volume,

@@ -1,5 +1,7 @@
 """Changes the nodes of the cluster, and how they connect."""
 
+import json
+
 from scenarios.upgrade import MAX_GAP_SECONDS
 from testbed.guide import Guide
 from testbed.release import Release
@@ -11,10 +13,13 @@ def add_and_remove(release: Release) -> Verdict:
     release.ensure_installed()
     guide = Guide(release)
     with Traffic(release) as traffic:
+        revision = json.loads(release.helm("status", "sluice", "--output=json").stdout)["version"]
         assert "node add sluice-3" in guide.follow("Add nodes").stdout
         assert _members(release) == ["sluice-0", "sluice-1", "sluice-2", "sluice-3"]
         assert len(release.ready_pods()) == 4
         release.assert_rejected("sluice-3 is still a node of the cluster")
+        rollback = release.helm("rollback", "sluice", str(revision), check=False)
+        assert rollback.returncode != 0 and len(release.ready_pods()) == 4, rollback
         guide.follow("Remove a node")
         assert _members(release) == sorted(release.pods()) == ["sluice-0", "sluice-1", "sluice-2"]
         return traffic.finish().check(MAX_GAP_SECONDS)

@@ -50,6 +50,20 @@ def pod_is_down(release: Release) -> Verdict:
         return traffic.finish().check(MAX_GAP_SECONDS)
 
 
+def pods_deleted_together(release: Release) -> Verdict:
+    """Two pods are deleted at the same moment. They stop one after the other."""
+    release.ensure_installed()
+    with Traffic(release) as traffic:
+        with release.pending(2):
+            uid = release.uids()["sluice-1"]
+            release.kubectl("delete", "pod", "sluice-1", "sluice-2", "--wait=false")
+            wait_until("the earlier pod waits", lambda: "sluice-2 is down" in release.log(1), 60, pause=2)
+            traffic.wait_for_confirms(100)
+            assert release.uids()["sluice-1"] == uid
+        release.wait_ready()
+        return traffic.finish().check(MAX_GAP_SECONDS)
+
+
 def wrong_upgrade(release: Release) -> Verdict:
     """Changes that cannot be rolled out are rejected. A misspelt setting stops one pod, and an upgrade repairs it."""
     release.ensure_installed()

@@ -35,8 +35,16 @@ class ChartHooksIT {
             throws Exception {
         program("curl", "[[ ${*: -1} == http://mq-[" + ready + "].nodes:7615/readyz ]]");
 
-        assertThat(run(exitCode, "check-upgrade.sh", "mq", "nodes:7615", replicas, "0"))
+        assertThat(run(exitCode, "check-upgrade.sh", "mq", "nodes:7615", replicas, "0", "upgrade"))
                 .contains(expected);
+    }
+
+    @Test
+    void aRollbackMayRepairAPodButNotDropANode() throws Exception {
+        program("curl", "[[ ${*: -1} == http://mq-[123].nodes:7615/readyz ]]");
+
+        assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "4", "0", "rollback")).contains("can begin");
+        assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "3", "0", "rollback")).contains("mq-3 is still a node");
     }
 
     @Test
@@ -45,7 +53,7 @@ class ChartHooksIT {
         program("curl", "true");
         program("getent", "true");
 
-        run(0, "delay-stop.sh", "mq-ready");
+        run(0, "delay-stop.sh", "mq-ready", "3");
 
         assertThat(Files.readAllLines(dir.resolve("calls"))).hasSize(4).containsOnly("node can-stop mq-2");
         assertThat(dir.resolve("log"))
@@ -68,7 +76,7 @@ class ChartHooksIT {
         program("curl", curl);
         program("getent", getent);
 
-        run(0, "delay-stop.sh", "mq-ready");
+        run(0, "delay-stop.sh", "mq-ready", "3");
 
         assertThat(Files.readAllLines(dir.resolve("calls"))).hasSize(calls);
         assertThat(dir.resolve("log")).content().contains(logged);

@@ -49,6 +49,8 @@ class ChartValuesTest {
             resources: {limits: {memory: 2048m}}                  | does not fit
             resources: {limits: {memory: 2GB}}                    | like 512Mi or 20Gi
             resources: {limit: {memory: 4Gi}}                     | 'limit' not allowed
+            storage: {size: 20}                                   | less than a megabyte
+            podSecurityContext: {enabled: true}                   | remove it
             storage: {size: 20GB}                                 | like 512Mi or 20Gi
             settings: {log.segmentBytes: 8MB}                     | SLUICE_LOG_SEGMENT_BYTES
             settings: {log: {shards: 4}}                          | /settings/log
@@ -81,11 +83,7 @@ class ChartValuesTest {
     @Test
     void theDefaultsOfTheEarlierChartGiveTheSameResources() throws Exception {
         Path copy = dir.resolve("chart");
-        try (Stream<Path> files = Files.walk(Chart.SOURCE)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(Chart.SOURCE.relativize(file)));
-            }
-        }
+        copyChart(copy);
         Files.writeString(
                 copy.resolve("values.yaml"), Files.readString(Path.of("src/test/resources/values-0.5.0.yaml")));
 
@@ -166,6 +164,25 @@ class ChartValuesTest {
     }
 
     @Test
+    void aParentChartCanContainTheChartOnlyOnce() throws Exception {
+        Path parent = dir.resolve("parent");
+        copyChart(Files.createDirectories(parent.resolve("charts")).resolve("sluice"));
+        String once = "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n- {name: sluice, version: '*', alias: a}\n";
+
+        Files.writeString(parent.resolve("Chart.yaml"), once);
+        assertThat(new Chart(parent, dir).render("{}")).containsOnlyOnce("kind: StatefulSet");
+        Files.writeString(parent.resolve("Chart.yaml"), once + "- {name: sluice, version: '*', alias: b}\n");
+        assertThat(new Chart(parent, dir).rejection("{}")).contains("only once");
+    }
+
+    @Test
+    void volumesMayHaveNoClassAndNodesFurtherOptions() throws Exception {
+        assertThat(chart.render("{storage: {className: '-'}, extraArgs: [--new-secret]}"))
+                .contains("storageClassName: \"\"")
+                .containsPattern("args:\\s+- up\\s+- --new-secret");
+    }
+
+    @Test
     void anExposedServiceOmitsTheOperatorsPorts() throws Exception {
         List<JsonObject> services = chart.resources("service: {type: LoadBalancer, nodePorts: {amqp: 30672}}").stream()
                 .filter(each -> each.getString("kind").equals("Service"))
@@ -207,6 +224,14 @@ class ChartValuesTest {
                 .contains("tenant: 007\n---\nplan: '{{ no }}'\n");
         assertThat(resources.toString()).contains("apply --safe", "\"--prune\",\"--confine\",\"--allow=queue:a/b/c\"");
         assertThat(chart.render("{}")).doesNotContain("apply --safe");
+    }
+
+    private static void copyChart(Path copy) throws Exception {
+        try (Stream<Path> files = Files.walk(Chart.SOURCE)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(Chart.SOURCE.relativize(file)));
+            }
+        }
     }
 
     private List<JsonObject> pods(String values) throws Exception {
