@@ -90,7 +90,7 @@ class CanStopTest {
                     .put("tcp", state.equals("starting") ? "" : "127.0.0.1:7610")
                     .putArray("ailments");
             if (state.equals("ailing")) {
-                nodes.get(nodes.size() - 1).withArrayProperty("ailments").add("the disk hangs");
+                nodes.get(nodes.size() - 1).withArrayProperty("ailments").add("the disk hangs at " + id);
             }
             if (!state.equals("none")) {
                 replicas.addObject()

@@ -3,10 +3,8 @@ package io.sluice.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Decides from responses of {@code GET /v1/cluster} whether a cluster can do without one of its nodes.
@@ -41,16 +39,24 @@ final class StopCheck {
     /** Returns the reasons for which the node must keep running. The texts stay the same while their cause lasts. */
     List<String> obstacles(JsonNode cluster) {
         List<String> obstacles = new ArrayList<>();
-        Set<JsonNode> ownAilments = new HashSet<>();
+        boolean isHealthy = true;
         for (JsonNode member : cluster.path("nodes")) {
             if (member.path("id").asText().equals(node)) {
                 if (!serves(member)) {
                     return obstacles;
                 }
-                member.path("ailments").forEach(ownAilments::add);
+                isHealthy = member.path("ailments").isEmpty();
             }
         }
-        cluster.path("nodes").forEach(member -> checkNode(member, ownAilments, obstacles));
+        for (JsonNode member : cluster.path("nodes")) {
+            String id = member.path("id").asText();
+            if (!serves(member)) {
+                obstacles.add(id + " is down or starting");
+            } else if (isHealthy) {
+                // Unhealthy nodes do not wait for each other, because their repair may need the restart.
+                member.path("ailments").forEach(ailment -> obstacles.add(id + " is unhealthy: " + ailment.asText()));
+            }
+        }
         if (!cluster.path("changing").isEmpty()) {
             obstacles.add("replicas are moving between nodes");
         }
@@ -58,19 +64,6 @@ final class StopCheck {
             cluster.path("shards").forEach(shard -> checkShard(shard, obstacles));
         }
         return obstacles;
-    }
-
-    /** A problem that this node has too is no obstacle, because its repair may need the restart. */
-    private static void checkNode(JsonNode member, Set<JsonNode> ownAilments, List<String> obstacles) {
-        String id = member.path("id").asText();
-        if (!serves(member)) {
-            obstacles.add(id + " is down or starting");
-        }
-        for (JsonNode ailment : member.path("ailments")) {
-            if (!ownAilments.contains(ailment)) {
-                obstacles.add(id + " is unhealthy: " + ailment.asText());
-            }
-        }
     }
 
     /** A node that is starting or stopping reports no address for clients. */
