@@ -18,6 +18,7 @@ final class DocumentsTest {
     private static final Set<String> FOREIGN = Set.of(
             "ReceiveRequestAttemptId",
             "TriggerAuthentication",
+            "FileSystemResizePending",
             "ConnectionException",
             "ProbableAccessDeniedError",
             "ProbableAuthenticationError",
