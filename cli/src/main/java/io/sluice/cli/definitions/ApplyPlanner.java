@@ -119,11 +119,13 @@ final class ApplyPlanner {
                 wanted.remove("protected");
             }
         }
+        TenantPartsPlanner parts = new TenantPartsPlanner(requests, name, before, byKey);
+        List<Step> partSteps = parts.plan(wanted, prune);
         if (prune) {
-            steps.addAll(new PrunePlanner(requests, name).plan(before, wanted, byKey));
+            steps.addAll(new PrunePlanner(requests, name).plan(before, wanted, byKey, parts.prunedGroups()));
         }
         // Last, since a group that a placement moves cannot be deleted.
-        steps.addAll(new TenantPartsPlanner(requests, name, before, byKey).plan(wanted, prune));
+        steps.addAll(partSteps);
     }
 
     private void deleteTenant(String name) {
@@ -193,7 +195,7 @@ final class ApplyPlanner {
             if (GroupRouting.FIELDS.stream().anyMatch(group::has)) {
                 HeldQueues held = HeldQueues.of(before, group, known -> GroupRouting.fetch(api, tenant.name(), known));
                 if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
-                    held.holdIn(body.path("groups").path(i));
+                    held.holdIn(body.path("groups").path(i), held.names());
                 }
             }
         }

@@ -144,7 +144,7 @@ record GroupRouting(Map<String, Exchange> exchanges, Set<Binding> bindings, Map<
         return names;
     }
 
-    private static GroupRouting read(JsonNode group) {
+    static GroupRouting read(JsonNode group) {
         Map<String, Exchange> exchanges = new TreeMap<>();
         for (Exchange each : items(group, "exchanges", Exchange.class)) {
             refuse("exchange " + each.name(), exchanges.put(each.name(), each) == null ? null : "declare it once");

@@ -15,13 +15,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Finds the queues of a group that hand an option over to a policy, or get a dead-letter exchange that the same run
- * creates or binds. Such a queue keeps its old definition until the routing and the policies are in place. Otherwise it
- * would have no route for a moment, and drop its dead letters.
+ * Finds the queues of a group that hand an option over to a policy, or get a dead-letter route whose exchange the
+ * same run creates or binds. Such a queue keeps its old definition until the policies or the routing are in place.
+ * Otherwise it would have no route for a moment, and drop its dead letters.
  *
  * @param known the group as it is, or a missing node
  * @param wanted the group as its file declares it
- * @param unrouted the queues whose new dead-letter exchange gets its route in this run
+ * @param unrouted the queues with a new dead-letter exchange or key, whose exchange this run creates or binds
  */
 record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
     private static final String QUEUES = "queues";
@@ -40,17 +40,21 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
      * Compares a declared group with the present one.
      *
      * @param before the tenant's present definition
-     * @param routing returns the present routing of a group; called only if a dead-letter exchange changes
+     * @param routing returns the present routing of a group; called only if a dead-letter exchange or key changes
      */
     static HeldQueues of(JsonNode before, JsonNode wanted, Function<JsonNode, GroupRouting> routing) {
         JsonNode known = ApplyPlanner.byName(before.path("groups"))
                 .getOrDefault(wanted.path("name").asText(), AdminApi.JSON.missingNode());
         String option = QueueOption.DEAD_LETTER_EXCHANGE.label();
+        String key = QueueOption.DEAD_LETTER_KEY.label();
         Map<String, JsonNode> present = ApplyPlanner.byName(known.path(QUEUES));
         Map<String, String> exchanges = new TreeMap<>();
         ApplyPlanner.byName(wanted.path(QUEUES)).forEach((name, queue) -> {
             JsonNode old = present.get(name);
-            if (old != null && queue.has(option) && !queue.path(option).equals(old.path(option))) {
+            if (old != null
+                    && queue.has(option)
+                    && !(queue.path(option).equals(old.path(option))
+                            && queue.path(key).equals(old.path(key)))) {
                 exchanges.put(name, queue.path(option).asText());
             }
         });
@@ -60,18 +64,28 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
         return new HeldQueues(known, wanted, exchanges.keySet());
     }
 
-    /** Returns the exchanges that the run creates, or gives their first binding. */
+    /** Returns the exchanges that the run creates, or from which it adds a binding. */
     private static Set<String> newlyRouted(JsonNode wanted, GroupRouting now) {
         Set<String> names =
                 new TreeSet<>(ApplyPlanner.byName(wanted.path("exchanges")).keySet());
         names.removeAll(now.exchanges().keySet());
-        wanted.path("bindings")
-                .forEach(binding -> names.add(binding.path("source").asText()));
-        now.bindings().forEach(binding -> names.remove(binding.source()));
+        GroupRouting.read(wanted).bindings().stream()
+                .filter(binding -> !now.bindings().contains(binding))
+                .forEach(binding -> names.add(binding.source()));
         return names;
     }
 
+    /** Returns all held queues. */
     Set<String> names() {
+        return select(unrouted);
+    }
+
+    /** Returns the held queues that hand an option over to a policy. */
+    Set<String> awaitingPolicies() {
+        return select(Set.of());
+    }
+
+    private Set<String> select(Set<String> awaitingRoutes) {
         List<String> options = KEYS.entrySet().stream()
                 .filter(each ->
                         wanted.path("policies").findValue(each.getValue().label()) != null)
@@ -83,7 +97,7 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
             JsonNode old = present.get(name);
             if (old != null
                     && canWait(old, queue)
-                    && (unrouted.contains(name)
+                    && (awaitingRoutes.contains(name)
                             || options.stream().anyMatch(each -> old.has(each) && !queue.has(each)))) {
                 names.add(name);
             }
@@ -103,20 +117,19 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
                 && old.path(partitions).asInt(1) >= queue.path(partitions).asInt(1);
     }
 
-    /** Gives the held queues of a request's group their present definitions. */
-    void holdIn(JsonNode group) {
-        replace(group, known);
+    /** Gives these queues of a request's group their present definitions. */
+    void holdIn(JsonNode group, Set<String> names) {
+        replace(group, known, names);
     }
 
-    /** Returns the present group in which only the held queues have their new definitions. */
-    ObjectNode released() {
+    /** Returns the present group in which only these queues have their new definitions. */
+    ObjectNode released(Set<String> names) {
         ObjectNode group = known.deepCopy();
-        replace(group, wanted);
+        replace(group, wanted, names);
         return group;
     }
 
-    private void replace(JsonNode group, JsonNode source) {
-        Set<String> names = names();
+    private static void replace(JsonNode group, JsonNode source, Set<String> names) {
         Map<String, JsonNode> definitions = ApplyPlanner.byName(source.path(QUEUES));
         for (int i = 0; i < group.path(QUEUES).size(); i++) {
             String name = group.path(QUEUES).path(i).path("name").asText();
@@ -126,9 +139,8 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
         }
     }
 
-    /** Returns the new definitions of the other existing queues that differ from their present ones. */
-    ArrayNode changedOthers() {
-        Set<String> names = names();
+    /** Returns the new definitions of the existing queues that change, except for the named ones. */
+    ArrayNode changedExcept(Set<String> names) {
         Map<String, JsonNode> present = ApplyPlanner.byName(known.path(QUEUES));
         ArrayNode changed = AdminApi.JSON.createArrayNode();
         ApplyPlanner.byName(wanted.path(QUEUES)).forEach((name, queue) -> {

@@ -30,8 +30,8 @@ final class PrunePlanner {
         this.tenant = tenant;
     }
 
-    /** Call it once. */
-    List<Step> plan(JsonNode before, JsonNode wanted, boolean byKey) {
+    /** Call it once. @param prunedGroups the groups for which {@link #planQueues} has been called */
+    List<Step> plan(JsonNode before, JsonNode wanted, boolean byKey, Set<String> prunedGroups) {
         if (wanted.hasNonNull("keys") || !byKey && !requests.safe().on()) {
             pruneKeys(missing(before, wanted, "keys").keySet(), byKey);
         }
@@ -40,10 +40,16 @@ final class PrunePlanner {
             JsonNode stays = groups.get(name);
             if (stays == null) {
                 steps.add(requests.delete(tenant, "group " + name, AdminApi.groupPath(tenant, name)));
-            } else {
+            } else if (!prunedGroups.contains(name)) {
                 pruneQueues(name, group, stays);
             }
         });
+        return steps;
+    }
+
+    /** Plans only the deletion of one group's queues. Call it once, in place of {@link #plan}. */
+    List<Step> planQueues(JsonNode known, JsonNode wanted) {
+        pruneQueues(wanted.path("name").asText(), known, wanted);
         return steps;
     }
 

@@ -25,6 +25,7 @@ final class TenantPartsPlanner {
     private final JsonNode before;
     private final boolean byKey;
     private final List<Step> steps = new ArrayList<>();
+    private final Set<String> prunedGroups = new HashSet<>();
 
     /** @param before its full definition; missing if it is new */
     TenantPartsPlanner(DroppingRequests requests, String tenant, JsonNode before, boolean byKey) {
@@ -73,6 +74,11 @@ final class TenantPartsPlanner {
         return steps;
     }
 
+    /** Returns the groups whose undeclared queues {@link #plan} has pruned, since they have held queues. */
+    Set<String> prunedGroups() {
+        return prunedGroups;
+    }
+
     private boolean differs(JsonNode wanted, String field) {
         return wanted.has(field) && !wanted.get(field).equals(before.get(field));
     }
@@ -115,7 +121,7 @@ final class TenantPartsPlanner {
         if (document.has("form")) {
             earlier.set("form", document.get("form"));
         }
-        earlier.set("queues", held.changedOthers());
+        earlier.set("queues", held.changedExcept(held.names()));
         wanted.exchanges().forEach((name, exchange) -> {
             String what = "exchange " + group + "/" + name;
             GroupRouting.Exchange known = now.exchanges().get(name);
@@ -137,25 +143,50 @@ final class TenantPartsPlanner {
                         earlier.withArray("bindings").add(AdminApi.JSON.<JsonNode>valueToTree(each));
                     }
                 });
-        policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
+        Runnable policies =
+                () -> policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
         if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
-            release(held, earlier);
+            releaseAround(policies, held, earlier, prune);
+        } else {
+            policies.run();
         }
         if (prune) {
             pruneRouting(document, wanted, now);
         }
     }
 
-    /** Gives the held queues their new definitions. The dry run leaves out the changes of earlier requests. */
-    private void release(HeldQueues held, ObjectNode earlier) {
+    /**
+     * Plans the release of the held queues. A queue that awaits only its route changes before the policies, since it
+     * may take an option over from one. Queues are pruned last, since they may get the dead letters of a held queue.
+     */
+    private void releaseAround(Runnable policies, HeldQueues held, ObjectNode earlier, boolean prune) {
+        Set<String> late = held.awaitingPolicies();
+        Set<String> early = new HashSet<>(held.names());
+        early.removeAll(late);
+        release(held, early, late, earlier);
+        earlier.set("queues", held.changedExcept(late));
+        policies.run();
+        release(held, late, Set.of(), earlier);
+        if (prune) {
+            steps.addAll(new PrunePlanner(requests, tenant).planQueues(held.known(), held.wanted()));
+            prunedGroups.add(held.wanted().path("name").asText());
+        }
+    }
+
+    /** Gives the named queues their new definitions. The dry run leaves out the changes of earlier requests. */
+    private void release(HeldQueues held, Set<String> names, Set<String> stillHeld, ObjectNode earlier) {
+        if (names.isEmpty()) {
+            return;
+        }
         String path = AdminApi.path("tenants", tenant, "definition");
-        JsonNode preview =
-                api.put(requests.judging(path), requests.assumptions().withGroup(withOnly(held.released()), earlier));
+        JsonNode preview = api.put(
+                requests.judging(path), requests.assumptions().withGroup(withOnly(held.released(names)), earlier));
         if (!preview.path("changes").isEmpty()) {
             String guarded = ApplyPlanner.with(
                     requests.guarded(path, preview),
                     "force=" + preview.path("needsForce").asBoolean());
             ObjectNode body = withOnly(held.wanted());
+            held.holdIn(body.path("groups").path(0), stillHeld);
             steps.add(new Step("tenant", tenant, preview, () -> api.put(guarded, body)));
         }
     }

@@ -501,6 +501,33 @@ class SafeChangesIT {
     }
 
     @Test
+    void aSharedDeadLetterExchangeIsBoundBeforeAQueueUsesItAndItsOldTargetIsPrunedAfterwards(Tenant tenant)
+            throws Exception {
+        cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
+        String file = "tenant: " + tenant.name() + "\nplan: unlimited\ngroups: [{name: g, queues: [{name: dead}, %s],"
+                + " exchanges: [{name: dlx, type: direct}], policies: [%s],"
+                + " bindings: [{source: dlx, destination: dead, key: a}, {source: dlx, destination: %s, key: %s}]}]";
+        String own = "{name: q, deadLetterExchange: dlx, deadLetterKey: %s}";
+        String policy = "{name: p, pattern: ^q$, definition: {dead-letter-exchange: dlx}}";
+        String ttl = "{name: t, pattern: ^r$, definition: {message-ttl: 604800000}}";
+        apply(0, file.formatted("{name: q}, {name: old}", "", "old", "x"), "");
+        assertOrder(file.formatted(own.formatted("b") + ", {name: old}", "", "old", "b"), "'b'", "deadLetterExchange");
+        assertOrder(file.formatted(own.formatted("c"), "", "dead", "c"), "'c'", "deadLetterKey", "queue g/old");
+
+        // Queue q takes its exchange over from a policy, while queue r hands its TTL over to another policy.
+        apply(0, file.formatted("{name: q}, {name: r, ttlMs: 7d}", policy, "dead", "c"), "--safe --prune");
+        String moved = file.formatted(own.formatted("d") + ", {name: r}", ttl, "dead", "d");
+        assertOrder(moved, "'d'", "deadLetterExchange", "policy g/t", "policy g/p", "ttlMs");
+    }
+
+    private void assertOrder(String file, String... changes) throws Exception {
+        String output = apply(0, file, "--safe --prune");
+        assertThat(output).contains(changes);
+        assertThat(Stream.of(changes).map(output::indexOf).toList()).as(output).isSorted();
+        assertThat(apply(0, file, "--safe --prune --dry-run")).contains("nothing to change");
+    }
+
+    @Test
     void afterARestartALowerLimitNeedsAnAllowanceUnlessItsUseIsKnown(Tenant tenant) throws Exception {
         String file = "tenant: " + tenant.name()
                 + "\nplan: unlimited\nlimits: {%s}\ngroups: [{name: g, queues: [{name: q}]}]";
