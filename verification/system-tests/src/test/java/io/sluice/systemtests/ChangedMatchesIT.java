@@ -177,6 +177,23 @@ class ChangedMatchesIT {
     }
 
     @Test
+    void noPartitionOfAFormerWorkQueueAdmitsADeclaredFilterThatIsNotInEffect() throws Exception {
+        apply(0, "form: work, partitions: 3", "");
+        apply(0, "form: topic, partitions: 3, subscriptions: {s: 'a.*'}, defaultSubscription: s", "");
+        try (SluiceClient client = shop.connect()) {
+            publish(client, IntStream.range(0, 20).mapToObj(i -> "b." + i).toArray(String[]::new));
+            Receiver declared = client.receiver("g/q").with(new SubscriptionSpec("s", "a.*", true));
+            for (int partition = 0; partition < 3; partition++) {
+                assertThatThrownBy(() -> declared.receive(1, 0)).hasMessageContaining("has the filter");
+            }
+            Receiver actual = client.receiver("g/q").with(new SubscriptionSpec("s", "#", true));
+            for (int left = 20; left > 0; left--) {
+                assertThat(actual.receive(1, 5_000)).hasSize(1);
+            }
+        }
+    }
+
+    @Test
     void addedPartitionsServeTheClientsOfAFormerFilterButNoOthers() throws Exception {
         String queue = "form: topic, partitions: %d, subscriptions: {s: '%s'}";
         String[] keys = IntStream.range(0, 20).mapToObj(i -> "b." + i).toArray(String[]::new);

@@ -3,6 +3,8 @@ package io.sluice.queuegroups.machine.queue.topic;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DurablePage;
@@ -136,7 +138,8 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
     /**
      * Describes the subscription's filter or selector if the spec conflicts with it, and otherwise returns null. A
      * declared subscription also admits the clients that name a match which it had before. An added partition lacks
-     * those matches, so only partition 0 checks them. Gateways open that partition first for such a client.
+     * those matches, so only partition 0 checks a spec that conflicts with the declaration. Gateways open that
+     * partition first for such a spec, and for no other.
      */
     private @Nullable String difference(TopicSubscription existing, SubscriptionSpec spec) {
         String difference = existing.match().difference(spec);
@@ -145,8 +148,17 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
         }
         boolean leftToPartitionZero = parts.context().isSibling()
                 && parts.context().shard().has(FormatFeature.CHANGED_MATCHES)
-                && spec.problem(parts.topicTotals().definition().keySyntax()) == null;
+                && spec.problem(parts.topicTotals().definition().keySyntax()) == null
+                && declaredMatch(spec.name()).difference(spec) != null;
         return leftToPartitionZero || existing.formerMatches.admit(spec) ? null : difference;
+    }
+
+    /** Returns the match in the queue's definition, which the subscription of a former work queue need not have. */
+    private ListMatch declaredMatch(String name) {
+        QueueOptions options = parts.topicTotals().definition().options();
+        String filter = options.get(QueueOption.SUBSCRIPTIONS).entries().getOrDefault(name, "");
+        String where = options.get(QueueOption.SELECTORS).entries().getOrDefault(name, "");
+        return ListMatch.of(new SubscriptionSpec(name, filter, true).withWhere(where));
     }
 
     /**
