@@ -162,6 +162,10 @@ public final class SettleBatcher {
 
     /** Adds to the frame what the client of a part was sent; see {@link SettleCommand#sent}. */
     public void addSent(List<ClientTags> sent) {
+        if (gatheredSent != null && gatheredSent.isEmpty() != sent.isEmpty()) {
+            // An empty list reports progress, so it cannot share a command with tags.
+            endBatch();
+        }
         if (gatheredSent == null) {
             gatheredSent = new ArrayList<>();
             gatheredCount++;

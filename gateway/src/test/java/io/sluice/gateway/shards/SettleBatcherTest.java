@@ -2,6 +2,7 @@ package io.sluice.gateway.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -111,6 +112,43 @@ final class SettleBatcherTest {
         assertThat(sent)
                 .extracting(ShardCommand::isDeferrable)
                 .containsExactly(true, true, false, false, false, false, false);
+    }
+
+    @Test
+    void aProgressReportDoesNotShareACommandWithClientTags() {
+        List<SettleCommand> made = new ArrayList<>();
+        SettleBatcher batcher = new SettleBatcher(
+                new SettleBatcher.Target() {
+                    @Override
+                    public ShardCommand command(SettleCommand settle) {
+                        made.add(settle);
+                        return settle.from(1, 1, 1, 1);
+                    }
+
+                    @Override
+                    public void send(ShardCommand command) {}
+
+                    @Override
+                    public boolean mayWait(long unappliedAcks) {
+                        return false;
+                    }
+                },
+                1);
+        List<ClientTags> first = List.of(new ClientTags(1, 1, 1));
+        List<ClientTags> second = List.of(new ClientTags(2, 2, 2));
+        for (List<ClientTags> sent : List.of(first, List.<ClientTags>of(), List.<ClientTags>of(), second)) {
+            batcher.addSent(sent);
+            batcher.frameDone();
+        }
+        batcher.flush();
+
+        assertThat(made)
+                .containsExactly(
+                        new SettleCommand(1, 1, 1, List.of(), first),
+                        new SettleCommand(1, 3, 2, List.of(), List.of()),
+                        new SettleCommand(1, 4, 1, List.of(), second));
+        batcher.settled(4);
+        assertThat(batcher.isIdle()).isTrue();
     }
 
     private record Patient(List<ShardCommand> sent) implements SettleBatcher.Target {
