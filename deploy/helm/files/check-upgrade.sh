@@ -20,6 +20,14 @@ check_surplus_pods() {
   done
 }
 
+# check_secret ROLE VALUE CHECKSUM compares a generated secret with its value in the revision of a rollback.
+check_secret() {
+  [[ -n $2 && $(printf %s "$2" | sha256sum) != "$3 "* ]] || return 0
+  echo "Nothing was changed: the secret $name-$1 has changed since that revision, and would get its former value."
+  echo "Upgrade with the values of that revision instead. To get the former secret back, add --no-hooks."
+  exit 1
+}
+
 # Kubernetes replaces the pods from the last to the first, and waits for each. So only a pod that is down before a ready
 # pod does harm. Sets last_ready and down.
 survey() {
@@ -34,6 +42,8 @@ survey() {
   done
 }
 
+check_secret cluster "${CLUSTER_SECRET:-}" "${CLUSTER_CHECKSUM:-}"
+check_secret admin "${ADMIN_SECRET:-}" "${ADMIN_CHECKSUM:-}"
 survey
 # A network policy can take some seconds to admit a new pod.
 while [[ -n $down && $change == upgrade && $SECONDS -lt $patience ]] \

@@ -33,7 +33,7 @@ sleep $((5 * (replicas - 1 - ${POD_NAME##*-})))
 logged='' lonely_rounds=0
 until [[ -e $override ]] || reason=$(sluice node can-stop "$SLUICE_NODE_ID" 2>&1); do
   if ! is_ready; then
-    log 'the node stops, because it is not ready'
+    log "the node is told to stop, because it is not ready (if it hangs: kubectl delete pod $POD_NAME --now)"
     break
   fi
   all_nodes_stop && lonely_rounds=$((lonely_rounds + 1)) || lonely_rounds=0

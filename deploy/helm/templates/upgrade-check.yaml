@@ -26,6 +26,17 @@ spec:
         - {{ int .Values.replicas | quote }}
         - "60"
         - {{ $change }}
+      {{- $secrets := ternary (include "sluice.generatedSecrets" . | fromYaml) dict (eq $change "rollback") }}
+      {{- with $secrets }}
+      # A rollback would write this revision's values into the generated secrets.
+      env:
+        {{- range $role, $secret := . }}
+        - {name: {{ upper $role }}_CHECKSUM, value: {{ b64dec $secret.value | sha256sum | quote }}}
+        - name: {{ upper $role }}_SECRET
+          valueFrom:
+            secretKeyRef: {name: {{ $secret.name }}, key: {{ $secret.key }}, optional: true}
+        {{- end }}
+      {{- end }}
       resources:
         limits: {cpu: 100m, memory: 64Mi}
 {{- end }}
@@ -34,14 +45,14 @@ spec:
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $checksum := include "sluice.nodePod" . | sha256sum }}
 {{- $changes := list }}
-{{- if ne (dig "metadata" "annotations" "sluice/pod-checksum" "" $live) $checksum }}
+{{- if and (gt (int .Values.replicas) 1) (ne (dig "metadata" "annotations" "sluice/pod-checksum" "" $live) $checksum) }}
 {{- $changes = append $changes "upgrade" }}
 {{- end }}
 {{- /* Only Helm rolls back, and it runs the hook of the revision to which it returns. */}}
 {{- if lookup "v1" "Secret" .Release.Namespace "" }}
 {{- $changes = append $changes "rollback" }}
 {{- end }}
-{{- if and (ne (toString (.Values.upgradeCheck).enabled) "false") (gt (int .Values.replicas) 1) }}
+{{- if and (ne (toString (.Values.upgradeCheck).enabled) "false") (int .Values.replicas) }}
 {{- if and .Values.networkPolicy.enabled (has "upgrade" $changes) }}
 {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-1" }}
 {{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}

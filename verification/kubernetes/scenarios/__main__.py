@@ -16,6 +16,7 @@ SCENARIOS: dict[str, Callable[[Release], object]] = {
     "pod-is-down": upgrade.pod_is_down,
     "pods-deleted-together": upgrade.pods_deleted_together,
     "wrong-upgrade": upgrade.wrong_upgrade,
+    "rollback": upgrade.rollback,
     "tenants": tenants.tenants,
     "lost-volume": volumes.lost_volume,
     "resize-volumes": volumes.resize_volumes,

@@ -1,5 +1,6 @@
 """Upgrades, also while something is broken."""
 
+import json
 import time
 
 from testbed.guide import Guide
@@ -62,6 +63,20 @@ def pods_deleted_together(release: Release) -> Verdict:
             assert release.uids()["sluice-1"] == uid
         release.wait_ready()
         return traffic.finish().check(MAX_GAP_SECONDS)
+
+
+def rollback(release: Release) -> str:
+    """A rollback works, but not after the admin token has changed, since it would bring the former token back."""
+    release.deploy()
+    revision = str(json.loads(release.helm("status", "sluice", "--output=json").stdout)["version"])
+    release.helm("rollback", "sluice", revision, "--wait")
+    former = release.get("secret", "sluice-admin")["data"]
+    release.kubectl("patch", "secret", "sluice-admin", "--patch", json.dumps({"stringData": {"token": "n" * 32}}))
+    result = release.helm("rollback", "sluice", revision, "--force-conflicts", check=False)
+    assert result.returncode != 0 and "sluice-admin has changed" in result.stdout + result.stderr, result
+    assert release.get("secret", "sluice-admin")["data"] != former
+    release.deploy()
+    return "the changed token has stayed"
 
 
 def wrong_upgrade(release: Release) -> Verdict:

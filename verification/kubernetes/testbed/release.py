@@ -83,6 +83,7 @@ class Release:
 
     def remove(self) -> None:
         """Deletes the namespace, with the release and its volumes."""
+        self.helm("uninstall", self.name, "--ignore-not-found", "--wait", "--cascade=foreground")
         self.kubectl("delete", "namespace", self.namespace, "--ignore-not-found")
 
     def admin(self, path: str, pod: int | str = 0) -> Json:

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChartHooksIT {
     @TempDir
     Path dir;
+
+    private final Map<String, String> variables = new HashMap<>();
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -45,6 +48,17 @@ class ChartHooksIT {
 
         assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "4", "0", "rollback")).contains("can begin");
         assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "3", "0", "rollback")).contains("mq-3 is still a node");
+    }
+
+    @Test
+    void aRollbackDoesNotBringAFormerSecretBack() throws Exception {
+        program("curl", "[[ ${*: -1} == http://mq-0.nodes:7615/readyz ]]");
+        variables.put("ADMIN_CHECKSUM", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
+
+        variables.put("ADMIN_SECRET", "abc");
+        assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "1", "0", "rollback")).contains("can begin");
+        variables.put("ADMIN_SECRET", "changed");
+        assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "1", "0", "rollback")).contains("mq-admin has changed");
     }
 
     @Test
@@ -88,6 +102,7 @@ class ChartHooksIT {
         ProcessBuilder bash = new ProcessBuilder("bash", file.toString()).directory(dir.toFile());
         bash.command().addAll(List.of(arguments));
         Map<String, String> environment = bash.environment();
+        environment.putAll(variables);
         environment.put("PATH", dir + ":" + environment.get("PATH"));
         environment.putAll(Map.of("TMPDIR", dir.toString(), "CONTAINER_LOG", "log", "SLUICE_SERVER", "unused"));
         environment.putAll(Map.of("POD_NAME", "mq-2", "SLUICE_NODE_ID", "mq-2"));

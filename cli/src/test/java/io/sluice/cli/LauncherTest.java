@@ -90,6 +90,16 @@ class LauncherTest {
     }
 
     @Test
+    void onlyANodeOpensThePortForJmx() throws Exception {
+        String prints = "echo \"$@ $JAVA_TOOL_OPTIONS\"";
+        String options = "SLUICE_JAVA_OPTS='-Dcom.sun.management.jmxremote.port=9 -Da=b'"
+                + " JAVA_TOOL_OPTIONS='-Dc=d -javaagent:/jmx_prometheus_javaagent.jar=9:x.yaml'";
+
+        assertThat(run(prints, options + " sh ./sluice up")).contains("jmxremote.port", "jmx_prometheus");
+        assertThat(run(prints, options + " sh ./sluice node status")).contains("-Da=b", "-Dc=d").doesNotContain("jmx");
+    }
+
+    @Test
     void classesAreKeptOnlyForAJavaThatCanUseThem() throws Exception {
         String prints = "echo \"$@\"";
         String madeByJlink = "case \"$*\" in *-Xshare:on*) exit 1 ;; esac; " + prints;
