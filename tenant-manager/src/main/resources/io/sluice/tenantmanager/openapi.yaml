@@ -5402,6 +5402,9 @@ components:
             description: >-
               The maximum number of messages that the change drops. Missing if it drops none, or if a shard did not
               respond.
+          needsForce:
+            type: boolean
+            description: True if this consequence makes the request need `force`. Otherwise missing.
           wayBack:
             type: string
             description: The command that undoes the change, if there is one.

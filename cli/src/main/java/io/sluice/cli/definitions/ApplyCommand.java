@@ -107,18 +107,49 @@ public final class ApplyCommand implements Runnable {
                         + ": --dry-run lists all that --prune deletes, and --yes allows it"
                         + (confine ? "" : "; --confine spares other tenants") + " (nothing was changed)");
             }
-            if (!dryRun && !force && step.preview().path("needsForce").asBoolean()) {
-                throw new CliException("tenant " + step.name()
-                        + ": a change of form, or of a local queue, loses data,"
-                        + " or more partitions break order: --dry-run lists it,"
-                        + " and --force allows it (nothing was changed)");
-            }
+        }
+        if (!force) {
+            refuseUnforced(steps);
         }
         steps.forEach(step -> print(step, dryRun ? AdminApi.JSON.missingNode() : send(step)));
         int count = steps.stream()
                 .mapToInt(step -> step.preview().path("changes").size())
                 .sum();
         admin.say(count == 0 ? "nothing to change" : (dryRun ? "changes to make: " : "changes made: ") + count);
+    }
+
+    /** Without {@code --safe}, a dry run only warns. */
+    private void refuseUnforced(List<Step> steps) {
+        List<String> causes = steps.stream()
+                .filter(step -> step.preview().path("needsForce").asBoolean())
+                .flatMap(step -> causesOfForce(step).stream())
+                .toList();
+        if (causes.isEmpty()) {
+            return;
+        }
+        String more = causes.size() > MAX_NAMED ? "; and " + (causes.size() - MAX_NAMED) + " more" : "";
+        String text = Printer.plain("the changes need --force ("
+                + String.join("; ", causes.stream().limit(MAX_NAMED).toList()) + more + ")");
+        if (dryRun && !safe) {
+            admin.say("warning: " + text);
+            return;
+        } else if (dryRun) {
+            steps.forEach(step -> print(step, AdminApi.JSON.missingNode()));
+        }
+        throw new CliException(text + ": correct the files, or if you intend that, add --force (nothing was changed)");
+    }
+
+    /** A node before format 6 does not report which consequences need force, so all of them are returned. */
+    private static List<String> causesOfForce(Step step) {
+        JsonNode all = step.preview().path("consequences");
+        boolean areMarked = all.findValue("needsForce") != null;
+        List<String> causes = new ArrayList<>();
+        for (JsonNode each : all) {
+            if (!areMarked || each.path("needsForce").asBoolean()) {
+                causes.add(step.name() + ": " + each.path("what").asText());
+            }
+        }
+        return causes;
     }
 
     private static void refuseSecrets(List<String> keys) {

@@ -1,5 +1,8 @@
 package io.sluice.systemtests;
 
+import static io.sluice.systemtests.SafeChangeTable.FILE;
+import static io.sluice.systemtests.SafeChangeTable.OWN;
+import static io.sluice.systemtests.SafeChangeTable.harmless;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +13,7 @@ import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.systemtests.SafeChangeTable.Change;
 import io.sluice.testkit.Tenant;
 import io.vertx.core.json.JsonArray;
 import java.nio.file.Files;
@@ -20,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,226 +39,10 @@ class SafeChangesIT {
     private static final TestNode node = new TestNode(sluice);
     private static final int SENT = 100;
 
-    private static final String FILE = """
-            plan: gold
-            limits: {connections: 100, storageBytes: 1GB}
-            ---
-            tenant: shop
-            plan: gold
-            limits: {queues: 50}
-            limitRules: []
-            keys:
-              - {name: test, permissions: ['publish:*/*', 'consume:*/*']}
-              - {name: managing, permissions: ['publish:*/*', 'consume:*/*', 'manage:*/*']}
-            groups:
-              - name: cache
-                queues: [{name: hits}]
-              - name: spare
-                queues: [{name: none}]
-              - name: amqp
-                queues:
-                  - {name: orders, maxDeliveries: 10, deadLetterQueue: dead}
-                  - {name: backlog, maxMessages: 100000}
-                  - {name: ledger, orderByKey: true, dedupeHeader: id}
-                  - {name: jobs, deadLetterExchange: dlx}
-                  - {name: mail, labels: {team: a}}
-                  - {name: marked, labels: {amqp.queue: x}}
-                  - {name: log, form: stream, maxAgeMs: 7d}
-                  - {name: idle, orderByKey: true}
-                  - {name: dead}
-                exchanges: [{name: events, type: topic}, {name: dlx, type: fanout}]
-                bindings:
-                  - {source: events, destination: jobs, key: order.created}
-                  - {source: events, destination: mail, key: 'order.*'}
-                  - {source: amq.headers, destination: orders, arguments: {zone: eu, kind: new}}
-                  - {source: amq.direct, destination: orders, key: order.paid}
-                  - {source: dlx, destination: dead}
-                policies:
-                  - {name: retry, pattern: ^mail$, definition: {dead-letter-exchange: dlx}}
-            """;
-
-    private static final String POLICIES = "policies:\n";
-    private static final String OWN = "{queues: 50}";
-    private static final String RULES = "limitRules: []";
-    private static final String[] LATE = {"exchanges: [", "exchanges: [{name: late, type: fanout}, "};
-    private static final String[] BOUND_LATE =
-            both(LATE, "bindings:\n", "bindings:\n      - {source: late, destination: dead}\n");
-
     @TempDir
     Path dir;
 
     private Cli cli;
-
-    /**
-     * One edit of {@link #FILE}.
-     *
-     * @param item what the refusal names; empty for a harmless change
-     * @param says a part of the output
-     * @param edits pairs of an old and a new text
-     */
-    private record Change(String item, String says, List<String> edits) {
-        String applyTo(String file) {
-            String text = file;
-            for (int i = 0; i < edits.size(); i += 2) {
-                assertThat(text).containsOnlyOnce(edits.get(i));
-                text = text.replace(edits.get(i), edits.get(i + 1));
-            }
-            return text;
-        }
-    }
-
-    private static Change harmful(String item, String says, String... edits) {
-        return new Change(item, says, List.of(edits));
-    }
-
-    private static Change harmless(String says, String... edits) {
-        return new Change("", says, List.of(edits));
-    }
-
-    private static String[] both(String[] edits, String... more) {
-        return Stream.concat(Stream.of(edits), Stream.of(more)).toArray(String[]::new);
-    }
-
-    private static String[] option(String queue, String option) {
-        return new String[] {"{name: " + queue + ",", "{name: " + queue + ", " + option + ","};
-    }
-
-    private static String[] limit(String limit) {
-        return new String[] {OWN, "{queues: 50, " + limit + "}"};
-    }
-
-    private static String[] rule(String scope, String rest) {
-        return new String[] {
-            RULES, "limitRules: [{scope: '" + scope + "', limit: publish.messagesPerSecond, " + rest + "}]"
-        };
-    }
-
-    private static String[] policy(String pattern, String definition) {
-        return new String[] {
-            POLICIES, POLICIES + "      - {name: more, pattern: " + pattern + ", definition: {" + definition + "}}\n"
-        };
-    }
-
-    private static List<Change> harmfulLimits() {
-        String rate = "limit:shop/publish.messagesPerSecond";
-        return List.of(
-                harmful("limit:shop/storageBytes", "use reached", limit("storageBytes: 10")),
-                harmful("limit:shop/connections", "use reached 2", limit("connections: 1")),
-                harmful("limit:shop/messageBytes", "an average of", limit("messageBytes: 64")),
-                harmful("limit:shop/unackedMessages", "use reached", limit("unackedMessages: 1")),
-                harmful(rate, "rate reached", limit("publish.messagesPerSecond: 5")),
-                harmful("limit:shop/publish.bytesPerSecond", "rate reached", limit("publish.bytesPerSecond: 20")),
-                harmful("limit:shop/deliver.messagesPerSecond", "rate reached", limit("deliver.messagesPerSecond: 2")),
-                harmful("limit:shop/operations.perSecond", "to reconnect", limit("operations.perSecond: 1")),
-                harmful("limit:shop/queues", "the tenant has 11", OWN, "{queues: 3}"),
-                harmful("limit:shop/groups", "the tenant has 3", limit("groups: 2")),
-                harmful("plan:gold/storageBytes", "tenant shop: limit storageBytes", "1GB", "1"),
-                harmful(
-                        "limit:shop/connections",
-                        "from 100 to 1",
-                        "plan: gold\nlimits: {c",
-                        "plan: tiny\nlimits: {connections: 1}\n---\nplan: gold\nlimits: {c",
-                        "shop\nplan: gold",
-                        "shop\nplan: tiny"),
-                harmful(rate + "/queue:amqp/backlog", "rate reached", rule("queue:amqp/backlog", "value: 1")),
-                harmful(rate + "/group:amqp", "rate reached", rule("group:amqp", "value: 2")),
-                harmful(
-                        "limit:shop/deliver.messagesPerSecond/queue:amqp/log",
-                        "rate reached",
-                        RULES,
-                        "limitRules: [{scope: 'queue:amqp/log', limit: deliver.messagesPerSecond, value: 1}]"));
-    }
-
-    private static List<Change> harmfulOptions() {
-        String orders = "queue:shop/amqp/orders";
-        String backlog = "queue:shop/amqp/backlog";
-        String ledger = "queue:shop/amqp/ledger";
-        return List.of(
-                harmful(
-                        "group:shop/cache",
-                        "it has 100 messages",
-                        "name: cache\n",
-                        "name: cache\n    storage: memory\n"),
-                harmful("group:shop/cache", "disk to memory", "name: cache\n", "name: cache\n    form: transient\n"),
-                harmful(orders, "after only 60 ms", option("orders", "ttlMs: 60")),
-                harmful(orders, "ttlMs from 0 to 3600", policy("^orders$", "message-ttl: 3600")),
-                harmful(orders, "maxMessages from 0 to 5", policy("^orders$", "max-length: 5")),
-                harmful(orders, "maxMessages from 0 to 10", option("orders", "maxMessages: 10")),
-                harmful(orders, "maxBytes from 0 to 100", option("orders", "maxBytes: 100")),
-                harmful(orders, "only 30 ms to ack", option("orders", "ackTimeoutMs: 30")),
-                harmful(orders, "first failure", "maxDeliveries: 10", "maxDeliveries: 1"),
-                harmful(orders, "dead-letter route", ", deadLetterQueue: dead", ""),
-                harmful(orders, "stop or delay", option("orders", "paused: true")),
-                harmful(orders, "stop or delay", option("orders", "delayMs: 1h")),
-                harmful(backlog, "backlog reached 100", "maxMessages: 100000", "maxMessages: 100"),
-                harmful(ledger, "order of deliveries", "ledger, orderByKey: true", "ledger"),
-                harmful(ledger, "duplicate detection", ", dedupeHeader: id", ""),
-                harmful(ledger, "duplicate detection", option("ledger", "dedupeWindowMs: 300")),
-                harmful(ledger, "leads to no queue", option("ledger", "deadLetterExchange: dxl")),
-                harmful(ledger, "leads to no queue", policy("^ledger$", "dead-letter-exchange: dxl")),
-                harmful(ledger, "leads to no queue", both(option("ledger", "deadLetterExchange: late"), LATE)),
-                harmful("queue:shop/amqp/jobs", "has 2 consumers", option("jobs", "consumerMode: single")),
-                harmful("queue:shop/amqp/log", "maxAgeMs from 604800000 to 30000", "7d", "30s"),
-                harmful("queue:shop/amqp/marked", "removing the label", "{amqp.queue: x}", "{amqp.form: x}"),
-                harmful("binding:shop/amqp/events/mail/order.*", "queue mail", "'order.*'", "order.created"),
-                harmful("queue:shop/amqp/mail", "dead-letter route", option("mail", "deadLetterExchange: events")),
-                harmful("policy:shop/amqp/retry", "queue mail", "^mail$", "^mial$"),
-                harmful(
-                        "queue:shop/amqp/jobs",
-                        "dead-letter route",
-                        ", deadLetterExchange: dlx",
-                        "",
-                        "^mail$",
-                        "^(mail|job)$"));
-    }
-
-    private static List<Change> harmlessChanges() {
-        String viaTopic = "{source: amq.direct, destination: hub, toExchange: true, key: order.paid}\n"
-                + "      - {source: hub, destination: orders, key: 'order.#'}";
-        return List.of(
-                harmless("100 -> 500", "connections: 100", "connections: 500"),
-                harmless("100 -> 50", "connections: 100", "connections: 50"),
-                harmless("storageBytes", limit("storageBytes: 100MB")),
-                harmless("messagesPerSecond", limit("publish.messagesPerSecond: 50000")),
-                harmless("largest message is not recorded", limit("messageBytes: 256KB")),
-                harmless("storageBytes", "1GB", "1", OWN, "{queues: 50, storageBytes: 1GB}"),
-                harmless("gold -> standard", "shop\nplan: gold", "shop\nplan: standard", "1GB", "1"),
-                harmless("observed", rule("queue:amqp/backlog", "value: 1, observe: true")),
-                harmless("queue:amqp/idle", rule("queue:amqp/idle", "value: 1")),
-                harmless("ttlMs", option("orders", "ttlMs: 7d")),
-                harmless("expire if its consumers stop for 3600 s", option("orders", "ttlMs: 1h")),
-                harmless("maxMessages", "maxMessages: 100000", "maxMessages: 50000"),
-                harmless("maxDeliveries", "maxDeliveries: 10", "maxDeliveries: 5"),
-                harmless("ackTimeoutMs", option("orders", "ackTimeoutMs: 30m")),
-                harmless("maxAgeMs", "7d", "30d"),
-                harmless("ttlMs", "idle, orderByKey: true", "idle, ttlMs: 60, maxMessages: 1"),
-                harmless("team", "team: a", "team: b"),
-                harmless("order.#", "key: order.created", "key: 'order.#'"),
-                harmless("zone=eu", "zone: eu, kind: new", "zone: eu"),
-                harmless(
-                        "hub",
-                        "{source: amq.direct, destination: orders, key: order.paid}",
-                        viaTopic,
-                        "exchanges: [",
-                        "exchanges: [{name: hub, type: topic}, "),
-                harmless("policy amqp/second-try", "name: retry", "name: second-try"),
-                harmless("deadLetterExchange", ", deadLetterExchange: dlx", "", "^mail$", "^(mail|jobs)$"),
-                harmless(
-                        "deadLetterExchange",
-                        "mail, labels",
-                        "mail, deadLetterExchange: dlx, labels",
-                        "^mail$",
-                        "^none$"),
-                harmless("disk -> memory", "name: spare\n", "name: spare\n    storage: memory\n"));
-    }
-
-    private static List<Change> harmlessMoves() {
-        return List.of(
-                harmless("deadLetterExchange", option("ledger", "deadLetterExchange: dlx")),
-                harmless("deadLetterExchange", both(option("ledger", "deadLetterExchange: late"), BOUND_LATE)),
-                harmless("policy amqp/more", both(policy("^ledger$", "dead-letter-exchange: late"), BOUND_LATE)),
-                harmless("maxMessages", both(policy("^backlog$", "max-length: 100000"), ", maxMessages: 100000", "")));
-    }
 
     private String apply(int exitCode, String text, String flags) throws Exception {
         Path file = Files.writeString(dir.resolve("shop.yaml"), text);
@@ -281,6 +68,12 @@ class SafeChangesIT {
                 "amqp/jobs",
                 "amqp/mail",
                 "amqp/marked",
+                "amqp/wait",
+                "amqp/pause",
+                "amqp/spill",
+                "amqp/fifo",
+                "amqp/records",
+                "amqp/news",
                 "amqp/log")) {
             try (Publisher publisher = client.publisher(address.split("/")[0])) {
                 IntStream.range(0, SENT)
@@ -315,8 +108,7 @@ class SafeChangesIT {
                 Channel channel = connection.createChannel();
                 use(shop, client, channel);
                 SoftAssertions softly = new SoftAssertions();
-                Stream.of(harmfulLimits(), harmfulOptions(), harmlessChanges(), harmlessMoves())
-                        .flatMap(List::stream)
+                SafeChangeTable.all()
                         .forEach(change -> softly.assertThatCode(() -> {
                                     check(change);
                                     assertThat(channel.consumerCount("jobs")).isEqualTo(2);
@@ -432,12 +224,28 @@ class SafeChangesIT {
         apply(0, file.formatted("1MB", "a.#"), "--safe");
     }
 
+    @Test
+    void aSafeDryRunFailsForAChangeThatNeedsForce(Tenant tenant) throws Exception {
+        String file = "tenant: " + tenant.name()
+                + "\ngroups: [{name: g, queues: [{name: t, form: stream, compact: true, partitions: %d}]}]";
+        cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
+        apply(0, file.formatted(2), "");
+        publish(tenant, "t");
+        String cause = "the changes need --force (" + tenant.name() + ": g/t: ";
+        assertThat(apply(0, file.formatted(5), "--dry-run")).contains("warning: " + cause);
+        assertThat(apply(1, file.formatted(5), "--safe --dry-run")).contains(cause);
+        assertThat(apply(1, file.formatted(5), "--safe"))
+                .contains(cause, "their order breaks")
+                .doesNotContain("local queue");
+        apply(0, file.formatted(5), "--safe --dry-run --force");
+    }
+
     private void check(Change change) throws Exception {
         String text = change.applyTo(FILE);
-        if (change.item.isEmpty()) {
+        if (change.item().isEmpty()) {
             try {
                 assertThat(apply(0, text, "--safe --prune --allow policy:shop/amqp/retry"))
-                        .contains(change.says)
+                        .contains(change.says())
                         .doesNotContain("! ");
                 TestNode.awaitInForce(node.local(), "shop");
                 assertThat(apply(0, text, "--prune --dry-run")).contains("nothing to change");
@@ -447,13 +255,13 @@ class SafeChangesIT {
             return;
         }
         try {
-            assertThat(apply(1, text, "--safe --prune")).contains(change.says, change.item, "nothing was changed");
+            assertThat(apply(1, text, "--safe --prune")).contains(change.says(), change.item(), "nothing was changed");
         } finally {
             assertThat(apply(0, FILE, "--prune")).contains("nothing to change");
         }
         assertThat(apply(0, text, "--prune --dry-run").lines())
-                .anyMatch(line -> line.startsWith("! ") && line.contains(change.says));
-        apply(0, text, "--safe --prune --dry-run --allow '" + change.item + "'");
+                .anyMatch(line -> line.startsWith("! ") && line.contains(change.says()));
+        apply(0, text, "--safe --prune --dry-run --allow '" + change.item() + "'");
     }
 
     /** Every message reaches two queues, whose consumer rejects it. So each must become two dead letters. */

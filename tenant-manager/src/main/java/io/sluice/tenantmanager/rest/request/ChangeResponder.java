@@ -196,6 +196,9 @@ public final class ChangeResponder {
             if (each.drops() && each.messages() != Consequence.UNCOUNTED) {
                 view.put("messages", each.messages());
             }
+            if (each.needsForce()) {
+                view.put("needsForce", true);
+            }
             if (!each.item().isEmpty()) {
                 view.put("item", each.item());
             }

@@ -33,8 +33,9 @@ record MatchConsequences(Surveys surveys) {
         long bytes = found.stream().mapToLong(MatchSurvey::copiedBytes).sum();
         String copy = bytes == 0 ? "" : "; up to " + bytes + " bytes count twice as stored until it has read them";
         if (found.stream().allMatch(change::widens)) {
+            String kind = found.stream().allMatch(change::isEquivalent) ? "an equivalent" : "a wider";
             return List.of(
-                    Consequence.note(subject + "gets a wider filter or selector, and keeps its messages" + copy));
+                    Consequence.note(subject + "gets " + kind + " filter or selector, and keeps its messages" + copy));
         }
         // An XPATH is evaluated on delivery, and so applies to the unread messages too.
         boolean readsBody = change.after().selector(change.name()).readsBody();

@@ -2,6 +2,7 @@ package io.sluice.tenantmanager.service.inspect;
 
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Selector;
 import io.sluice.queuegroups.api.DurablePage;
@@ -35,6 +36,8 @@ public final class MatchChange {
     /** How the declared filter and selector compare with the present ones. */
     private enum Relation {
         SAME,
+        /** They are written differently, but provably match the same messages. */
+        EQUIVALENT,
         WIDER,
         OTHER
     }
@@ -117,6 +120,11 @@ public final class MatchChange {
         return survey.named().stream().allMatch(present -> relationTo(present) != Relation.OTHER);
     }
 
+    /** Returns whether the subscription provably gets the same messages as now in the surveyed partition. */
+    public boolean isEquivalent(MatchSurvey survey) {
+        return survey.named().stream().allMatch(present -> relationTo(present) == Relation.EQUIVALENT);
+    }
+
     private Relation relationTo(DurablePage.Durable present) {
         return relations.computeIfAbsent(new Present(present.filter(), present.where()), this::compare);
     }
@@ -127,10 +135,13 @@ public final class MatchChange {
         if (present.filter().equals(filter()) && selector.equals(declared)) {
             return Relation.SAME;
         }
-        return after.options().get(QueueOption.KEY_SYNTAX).covers(filter(), present.filter())
-                        && declared.covers(selector)
-                ? Relation.WIDER
-                : Relation.OTHER;
+        KeySyntax syntax = after.options().get(QueueOption.KEY_SYNTAX);
+        if (!syntax.covers(filter(), present.filter()) || !declared.covers(selector)) {
+            return Relation.OTHER;
+        }
+        return syntax.covers(present.filter(), filter()) && selector.covers(declared)
+                ? Relation.EQUIVALENT
+                : Relation.WIDER;
     }
 
     private String filter() {

@@ -31,6 +31,9 @@ final class GroupRoutes {
     /** Further exchanges and bindings are not read. */
     static final int MAX_ITEMS = 20_000;
 
+    /** The use of further exchanges with the same queue behind their alternate exchange is not examined. */
+    private static final int MAX_ALTERNATE_SOURCES = 100;
+
     private static final int PAGE_SIZE = 500;
 
     private final ShardUseSearch uses;
@@ -38,7 +41,34 @@ final class GroupRoutes {
     private final List<RoutingChange> changes;
     private @Nullable Future<List<RoutingChange>> declared;
     private @Nullable Future<List<RoutingChange>> all;
+    private @Nullable Future<Graph> graph;
     private @Nullable Future<Set<String>> leading;
+
+    /**
+     * The routes of the group, from their ends to their sources.
+     *
+     * @param intoQueue the exchanges that are bound to each queue
+     * @param intoExchange the exchanges that lead to each exchange, by a binding or as their alternate exchange
+     * @param removals for each alternate exchange, changes that would remove the exchanges' links to it
+     */
+    private record Graph(
+            Map<String, List<String>> intoQueue,
+            Map<String, List<String>> intoExchange,
+            Map<String, List<RoutingChange>> removals) {
+
+        /** Returns these exchanges, and all exchanges that lead to them. */
+        Set<String> upstreamOf(Collection<String> exchanges) {
+            Set<String> names = new TreeSet<>();
+            ArrayDeque<String> open = new ArrayDeque<>(exchanges);
+            while (!open.isEmpty()) {
+                String name = open.remove();
+                if (names.add(name)) {
+                    open.addAll(intoExchange.getOrDefault(name, List.of()));
+                }
+            }
+            return names;
+        }
+    }
 
     GroupRoutes(ShardUseSearch uses, GroupRecord group, List<RoutingChange> changes) {
         this.uses = uses;
@@ -61,35 +91,68 @@ final class GroupRoutes {
     /** Returns whether bindings or alternate exchanges lead from the exchange to a queue, for any routing key. */
     synchronized Future<Boolean> leadsToQueue(String exchange) {
         if (leading == null) {
-            leading = all().compose(found -> HomePolicies.read(uses.shards(), group, policies -> policies)
-                    .compose(policies ->
-                            uses.control().runOnWorker(() -> Future.succeededFuture(leading(found, policies)))));
+            leading = onWorker(routes -> {
+                List<String> bound = new ArrayList<>(List.of(ExchangeSpec.DEFAULT_NAME));
+                routes.intoQueue.values().forEach(bound::addAll);
+                return routes.upstreamOf(bound);
+            });
         }
         return leading.map(names -> names.contains(exchange));
     }
 
-    private Set<String> leading(List<RoutingChange> found, HomePolicies present) {
+    /**
+     * Returns a change for each exchange whose alternate exchange leads to the queue. A shard reports the use of the
+     * exchange as the use of the route that this change would remove.
+     */
+    Future<List<RoutingChange>> alternateRoutesTo(String queue) {
+        return onWorker(routes -> routes.upstreamOf(routes.intoQueue.getOrDefault(queue, List.of())).stream()
+                .flatMap(name -> routes.removals.getOrDefault(name, List.of()).stream())
+                .distinct()
+                .limit(MAX_ALTERNATE_SOURCES)
+                .toList());
+    }
+
+    private <T> Future<T> onWorker(Function<Graph, T> search) {
+        return graph().compose(
+                        routes -> uses.control().runOnWorker(() -> Future.succeededFuture(search.apply(routes))));
+    }
+
+    private synchronized Future<Graph> graph() {
+        if (graph == null) {
+            graph = all().compose(found -> HomePolicies.read(uses.shards(), group, policies -> policies)
+                    .compose(policies ->
+                            uses.control().runOnWorker(() -> Future.succeededFuture(graphOf(found, policies)))));
+        }
+        return graph;
+    }
+
+    private Graph graphOf(List<RoutingChange> found, HomePolicies present) {
         HomePolicies policies = new Assumption.InGroup(Map.of(), changes).applyTo(present);
-        Map<String, List<String>> sources = new TreeMap<>();
-        ArrayDeque<String> open = new ArrayDeque<>(List.of(ExchangeSpec.DEFAULT_NAME));
+        Graph routes = new Graph(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         for (BindingSpec binding : bindings(found)) {
-            Collection<String> into = binding.toExchange()
-                    ? sources.computeIfAbsent(binding.destination(), any -> new ArrayList<>())
-                    : open;
-            into.add(binding.source());
+            add(binding.toExchange() ? routes.intoExchange : routes.intoQueue, binding.destination(), binding.source());
         }
         Stream.concat(ExchangeSpec.BUILT_IN.stream(), exchanges(found).stream()).forEach(each -> {
             String alternate = each.alternate().isEmpty() ? policies.alternateOf(each.name()) : each.alternate();
-            sources.computeIfAbsent(alternate, any -> new ArrayList<>()).add(each.name());
-        });
-        Set<String> names = new TreeSet<>();
-        while (!open.isEmpty()) {
-            String name = open.remove();
-            if (names.add(name)) {
-                open.addAll(sources.getOrDefault(name, List.of()));
+            if (alternate.isEmpty()) {
+                return;
             }
-        }
-        return names;
+            add(routes.intoExchange, alternate, each.name());
+            if (ExchangeSpec.BUILT_IN.contains(each)) {
+                // A built-in exchange cannot be deleted, and only a policy gives it an alternate exchange.
+                policies.all().stream()
+                        .filter(policy -> policy.alternate().equals(alternate))
+                        .forEach(policy ->
+                                add(routes.removals, alternate, new RoutingChange.DeletePolicy(policy.name())));
+            } else {
+                add(routes.removals, alternate, new RoutingChange.DeleteExchange(each.name(), false));
+            }
+        });
+        return routes;
+    }
+
+    private static <T> void add(Map<String, List<T>> lists, String name, T item) {
+        lists.computeIfAbsent(name, any -> new ArrayList<>()).add(item);
     }
 
     private synchronized Future<List<RoutingChange>> declared() {

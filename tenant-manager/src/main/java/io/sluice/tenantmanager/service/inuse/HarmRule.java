@@ -15,6 +15,8 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         API_KEY,
         GROUP,
         QUEUE,
+        /** A label of a queue that an adapter or the gateway reads. */
+        LABEL,
         EXCHANGE,
         BINDING,
         POLICY,
@@ -68,6 +70,7 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         DURABILITY("weakens durability"),
         ORDER("changes the order of deliveries"),
         DUPLICATES("weakens duplicate detection"),
+        TIMESTAMPS("changes the timestamps of messages"),
         UNGUARDS("removes a protection"),
         REROUTES("reroutes messages");
 
@@ -92,7 +95,13 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         ROUTE("route"),
         AGE("message age"),
         LENGTH("queue length"),
+        /** For a TTL or length limit that rises or is removed; see {@code Forwarding}. */
+        FORWARDING("forwarding"),
+        EXPIRY("expiry"),
         ACK_TIME("ack time"),
+        MESSAGE_SIZE("message size"),
+        TIMESTAMPS("timestamps"),
+        BROKER("broker config"),
         RETRIES("retries"),
         DELAY("delay"),
         CONSUMERS("consumers"),

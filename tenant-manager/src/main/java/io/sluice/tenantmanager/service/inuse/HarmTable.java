@@ -15,6 +15,26 @@ import java.util.stream.Stream;
  * field without a rule, and compares the rules with the manual.
  */
 final class HarmTable {
+    /** These labels do not affect the queue, or an option of the queue overrides them. */
+    private static final String PASSIVE_LABELS =
+            "sqs.DelaySeconds sqs.MessageRetentionPeriod sqs.RedrivePolicy sqs.FifoQueue"
+                    + " sqs.FifoThroughputLimit sqs.Policy sqs.KmsMasterKeyId"
+                    + " sqs.KmsDataKeyReusePeriodSeconds sqs.SqsManagedSseEnabled sqs.CreatedTimestamp"
+                    + " sqs.LastModifiedTimestamp kafka.retention.ms kafka.retention.bytes"
+                    + " kafka.delete.retention.ms kafka.min.compaction.lag.ms"
+                    + " kafka.max.compaction.lag.ms kafka.min.cleanable.dirty.ratio"
+                    + " kafka.num.partitions kafka.compression.type kafka.compression.gzip.level"
+                    + " kafka.compression.lz4.level kafka.compression.zstd.level"
+                    + " kafka.message.downconversion.enable kafka.message.format.version"
+                    + " kafka.segment.bytes kafka.segment.index.bytes kafka.segment.jitter.ms"
+                    + " kafka.segment.ms kafka.index.interval.bytes kafka.file.delete.delay.ms"
+                    + " kafka.flush.messages kafka.flush.ms kafka.preallocate"
+                    + " kafka.min.insync.replicas kafka.unclean.leader.election.enable"
+                    + " kafka.follower.replication.throttled.replicas"
+                    + " kafka.leader.replication.throttled.replicas kafka.local.retention.bytes"
+                    + " kafka.local.retention.ms kafka.remote.log.copy.disable"
+                    + " kafka.remote.log.delete.on.disable kafka.remote.storage.enable";
+
     static final List<HarmRule> RULES = Stream.of(
                     rules(Scope.TENANT, "plan", Direction.ANY, Harm.THROTTLES, Check.EFFECT),
                     rules(Scope.TENANT, "limits", Direction.ANY, Harm.THROTTLES, Check.EFFECT),
@@ -56,7 +76,7 @@ final class HarmTable {
                     rules(Scope.GROUP, "form policies", Direction.ANY, Harm.DROPS, Check.EFFECT),
                     rules(Scope.GROUP, "exchanges bindings", Direction.REPLACED, Harm.REROUTES, Check.ROUTE),
                     rules(Scope.QUEUE, "name", Direction.REPLACED, Harm.DROPS, Check.IN_USE),
-                    rules(Scope.QUEUE, "labels", Direction.REPLACED, Harm.REJECTS, Check.MARKERS),
+                    rules(Scope.QUEUE, "labels", Direction.ANY, Harm.REJECTS, Check.EFFECT),
                     rules(Scope.QUEUE, "form", Direction.ANY, Harm.DROPS, Check.COUNTED),
                     rules(Scope.QUEUE, "subscriptions selectors", Direction.ANY, Harm.DROPS, Check.MATCH),
                     rules(Scope.QUEUE, "partitions", Direction.HIGHER, Harm.ORDER, Check.COUNTED),
@@ -101,6 +121,63 @@ final class HarmTable {
                     rules(Scope.QUEUE, "dedupeScope", Direction.ANY, Harm.DUPLICATES, Check.IN_USE),
                     rules(Scope.QUEUE, "alias", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
                     rules(Scope.QUEUE, "outcomeRule", Direction.ANY, Harm.FAILS, Check.IN_USE),
+                    rules(
+                            Scope.LABEL,
+                            "amqp091 amqp.queue amqp.form kafka.topic",
+                            Direction.REPLACED,
+                            Harm.REJECTS,
+                            Check.MARKERS),
+                    rules(Scope.LABEL, "sluice.earlyConfirm", Direction.ON, Harm.ORDER, Check.WARNING),
+                    rules(Scope.LABEL, "sluice.countAllRejects", Direction.ON, Harm.FAILS, Check.WARNING),
+                    rules(Scope.LABEL, "sqs.VisibilityTimeout", Direction.LOWER, Harm.FAILS, Check.ACK_TIME),
+                    rules(
+                            Scope.LABEL,
+                            "sqs.MaximumMessageSize kafka.max.message.bytes",
+                            Direction.LOWER,
+                            Harm.REJECTS,
+                            Check.MESSAGE_SIZE),
+                    rules(Scope.LABEL, "sqs.ContentBasedDeduplication", Direction.OFF, Harm.REJECTS, Check.IN_USE),
+                    rules(Scope.LABEL, "sqs.DeduplicationScope", Direction.ANY, Harm.DUPLICATES, Check.IN_USE),
+                    rules(
+                            Scope.LABEL,
+                            "sqs.ReceiveMessageWaitTimeSeconds",
+                            Direction.LOWER,
+                            Harm.THROTTLES,
+                            Check.WARNING),
+                    rules(
+                            Scope.LABEL,
+                            "sqs.RedriveAllowPolicy kafka.cleanup.policy",
+                            Direction.ANY,
+                            Harm.REJECTS,
+                            Check.WARNING),
+                    rules(
+                            Scope.LABEL,
+                            "kafka.message.timestamp.after.max.ms kafka.message.timestamp.before.max.ms"
+                                    + " kafka.message.timestamp.difference.max.ms",
+                            Direction.LOWER,
+                            Harm.REJECTS,
+                            Check.TIMESTAMPS),
+                    rules(Scope.LABEL, "kafka.message.timestamp.type", Direction.ANY, Harm.TIMESTAMPS, Check.WARNING),
+                    rules(
+                            Scope.LABEL,
+                            "kafka.auto.create.topics.enable kafka.sluice.group.not.found.enable"
+                                    + " kafka.sluice.message.bytes.details.enable",
+                            Direction.OFF,
+                            Harm.REJECTS,
+                            Check.BROKER),
+                    rules(
+                            Scope.LABEL,
+                            "kafka.group.consumer.session.timeout.ms",
+                            Direction.LOWER,
+                            Harm.FAILS,
+                            Check.BROKER),
+                    rules(
+                            Scope.LABEL,
+                            "kafka.group.consumer.heartbeat.interval.ms",
+                            Direction.HIGHER,
+                            Harm.DELAYS,
+                            Check.BROKER),
+                    rules(Scope.LABEL, PASSIVE_LABELS, Direction.NEVER, Harm.NONE, Check.NONE),
                     rules(Scope.EXCHANGE, "name", Direction.REPLACED, Harm.REROUTES, Check.ROUTE),
                     rules(
                             Scope.EXCHANGE,
@@ -134,7 +211,7 @@ final class HarmTable {
                             Direction.TIGHTER,
                             Harm.FAILS,
                             Check.EFFECT),
-                    rules(Scope.POLICY_KEY, "expires", Direction.TIGHTER, Harm.DROPS_LATER, Check.WARNING),
+                    rules(Scope.POLICY_KEY, "expires", Direction.TIGHTER, Harm.DROPS_LATER, Check.EXPIRY),
                     rules(Scope.POLICY_KEY, "alternate-exchange", Direction.REPLACED, Harm.REROUTES, Check.ROUTE),
                     rules(
                             Scope.POLICY_KEY,

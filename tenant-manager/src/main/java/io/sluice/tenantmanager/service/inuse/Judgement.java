@@ -35,6 +35,18 @@ record Judgement(Level level, String reason) {
         return new Judgement(Level.HARMFUL, reason);
     }
 
+    /** For a change that harms any object in use. */
+    static Judgement inUse(UseFinding finding) {
+        return finding.known() ? harmful(finding.what()) : unknown(finding.what());
+    }
+
+    /** For a change whose object could not be examined. */
+    static Judgement unjudged(HarmRule rule) {
+        return rule.check() == HarmRule.Check.WARNING || rule.check() == HarmRule.Check.BROKER
+                ? warning(Searches.NO_RESPONSE)
+                : unknown(Searches.NO_RESPONSE);
+    }
+
     /** Compares a limit with the greatest use. */
     static Judgement of(long limit, long used, String evidence) {
         if (limit < used) {

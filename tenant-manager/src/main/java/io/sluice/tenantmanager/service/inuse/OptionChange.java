@@ -6,6 +6,7 @@ import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.UsePage;
@@ -27,6 +28,15 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     /** A shorter ack timeout was probably meant in seconds, and an ordinary pause of a consumer exceeds it. */
     private static final long MIN_ACK_TIMEOUT_MS = 5_000;
 
+    /** People need time to notice dead letters. Two weeks, given in seconds by mistake, are below this time. */
+    static final long MIN_FALLBACK_TTL_MS = 30 * MINUTE_MS;
+
+    /** One failing consumer can fill a shorter dead-letter queue at once. */
+    private static final long MIN_FALLBACK_MESSAGES = 100;
+
+    /** A retry queue's TTL that falls below a second by this factor was probably meant in seconds. */
+    private static final long UNIT_FACTOR = 100;
+
     /** The assumed size of a message where no size is known. */
     private static final long USUAL_BYTES = 1_024;
 
@@ -44,17 +54,55 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
      * @param finding that the queue is or may be in use; null if it is unused
      * @param averageBytes the average size of the tenant's recent messages, or 0
      * @param restarted whether this node started a short time ago, and after the tenant was created
+     * @param fallback that dead letters or unroutable messages can reach the queue from something in use; null if they
+     *     cannot, or if the queue has a consumer
+     * @param hasRoute whether the queue's dead letters reach a queue after the change
      */
-    record Use(@Nullable UseFinding finding, QueueLoad load, long averageBytes, boolean restarted) {}
+    record Use(
+            @Nullable UseFinding finding,
+            QueueLoad load,
+            long averageBytes,
+            boolean restarted,
+            @Nullable UseFinding fallback,
+            boolean hasRoute) {
+
+        /** Judges the time after which the queue loses the dead letters that wait there for people. */
+        Judgement ofFallbackTime(long lifeMs) {
+            return fallback == null || lifeMs >= MIN_FALLBACK_TTL_MS
+                    ? Judgement.HARMLESS
+                    : Judgement.harmful("its messages would be dropped after only " + lifeMs
+                            + " ms, before anybody reads them, and " + fallback.what());
+        }
+    }
 
     static List<OptionChange> between(QueueOptions before, QueueOptions after) {
         return before.equals(after)
                 ? List.of()
                 : QueueOption.ALL.stream()
-                        .map(option ->
-                                new OptionChange(HarmTable.of(Scope.QUEUE, option.label()), option, before, after))
+                        .map(option -> new OptionChange(ruleOf(option, before, after), option, before, after))
                         .filter(OptionChange::canHarm)
                         .toList();
+    }
+
+    /** An option that forwards messages can also do harm in the direction that its rule in the table leaves out. */
+    private static HarmRule ruleOf(QueueOption<?> option, QueueOptions before, QueueOptions after) {
+        HarmRule rule = HarmTable.of(Scope.QUEUE, option.label());
+        Forwarding way = wayOf(option);
+        return way != null && way.isSetIn(before) && !rule.direction().covers(before.json(option), after.json(option))
+                ? new HarmRule(
+                        Scope.QUEUE,
+                        rule.name(),
+                        HarmRule.Direction.ANY,
+                        HarmRule.Harm.DELAYS,
+                        HarmRule.Check.FORWARDING)
+                : rule;
+    }
+
+    private static @Nullable Forwarding wayOf(QueueOption<?> option) {
+        if (option == QueueOption.TTL_MS) {
+            return Forwarding.EXPIRED;
+        }
+        return option == QueueOption.MAX_MESSAGES || option == QueueOption.MAX_BYTES ? Forwarding.OVERFLOW : null;
     }
 
     private boolean canHarm() {
@@ -64,13 +112,14 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         }
         return switch (rule.check()) {
             case NONE, FIXED, COUNTED, EFFECT, MARKERS, MATCH, USAGE -> false;
+            case EXPIRY, MESSAGE_SIZE, TIMESTAMPS, BROKER -> false;
             case AGE -> QueueSurvey.shortensLife(before, after);
             case LENGTH -> tightensLength();
             case ROUTE -> losesDeadLetterRoute();
             case IN_USE ->
                 rule.harm() != HarmRule.Harm.DUPLICATES
                         || !before.get(QueueOption.DEDUPE_HEADER).isEmpty();
-            case WARNING, ACK_TIME, RETRIES, DELAY, CONSUMERS -> true;
+            case WARNING, ACK_TIME, RETRIES, DELAY, CONSUMERS, FORWARDING -> true;
         };
     }
 
@@ -112,25 +161,29 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         return value.equals("") ? "none" : value.toString();
     }
 
-    /** Returns the judgement for a queue whose shard did not respond. */
-    Judgement unjudged() {
-        return rule.check() == HarmRule.Check.WARNING
-                ? Judgement.warning(Searches.NO_RESPONSE)
-                : Judgement.unknown(Searches.NO_RESPONSE);
-    }
-
     Judgement judge(Use use) {
         UseFinding finding = use.finding;
+        // The messages of an idle queue wait for a consumer that comes rarely, or for the end of their TTL.
+        boolean hasMessages = use.load.sum(QueueLoad.Partition::messages) > 0;
+        Forwarding way = wayOf(option);
+        if (way != null && use.hasRoute && use.load.onlyForwards(way, before)) {
+            if (finding == null && !hasMessages) {
+                return Judgement.HARMLESS;
+            } else if (rule.check() == HarmRule.Check.FORWARDING) {
+                return forwardsLater(way);
+            } else if (way.isSetIn(after)) {
+                return forwardsSooner(way);
+            }
+        }
         if (finding == null) {
-            // The messages of an idle queue wait for a consumer that comes rarely.
-            boolean hasMessages = use.load.sum(QueueLoad.Partition::messages) > 0;
             return hasMessages && rule.check() == HarmRule.Check.AGE ? age(use) : Judgement.HARMLESS;
         }
-        Judgement inUse = finding.known() ? Judgement.harmful(finding.what()) : Judgement.unknown(finding.what());
+        Judgement inUse = Judgement.inUse(finding);
         return switch (rule.check()) {
             case AGE -> age(use);
             case LENGTH -> length(use);
-            case ACK_TIME -> ackTime(use.load);
+            case FORWARDING -> Judgement.HARMLESS;
+            case ACK_TIME -> ackTime(after.get(QueueOption.ACK_TIMEOUT_MS), use.load);
             case RETRIES ->
                 after.get(QueueOption.MAX_DELIVERIES) == 1
                         ? Judgement.harmful("the first failure of a message would be final, and " + finding.what())
@@ -142,11 +195,30 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         };
     }
 
+    private Judgement forwardsLater(Forwarding way) {
+        String cause = "the queue has no consumers, and passes its messages on only when they "
+                + (way == Forwarding.EXPIRED ? "expire" : "overflow");
+        boolean stalls = way == Forwarding.EXPIRED
+                ? !way.isSetIn(after) || after.get(QueueOption.TTL_MS) - before.get(QueueOption.TTL_MS) >= MINUTE_MS
+                : !way.isSetIn(after) && !Forwarding.EXPIRED.isSetIn(after);
+        return stalls ? Judgement.harmful(cause) : Judgement.warning(cause);
+    }
+
+    private Judgement forwardsSooner(Forwarding way) {
+        long ttlMs = after.get(QueueOption.TTL_MS);
+        return way == Forwarding.EXPIRED && ttlMs < 1_000 && ttlMs * UNIT_FACTOR <= before.get(QueueOption.TTL_MS)
+                ? Judgement.harmful("the queue delays messages, and would pass them on after only " + ttlMs + " ms")
+                : Judgement.HARMLESS;
+    }
+
     /** The age of a message counts from the end of its delay, as the TTL does. */
     private Judgement age(Use use) {
         long lifeMs = QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);
         Judgement found = Judgement.of(lifeMs, waitedMs, "a message waited " + waitedMs + " ms within the last hour");
+        if (!use.hasRoute || !Forwarding.EXPIRED.isSetIn(after)) {
+            found = found.or(use.ofFallbackTime(lifeMs));
+        }
         if (lifeMs < MINUTE_MS) {
             return found.or(Judgement.harmful("the queue is in use, and its messages would expire after only " + lifeMs
                     + " ms; waits below a minute are not recorded"));
@@ -162,7 +234,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         boolean onlyBytes = option == QueueOption.MAX_BYTES || option == QueueOption.MAX_BYTES_OF;
         long maxMessages = onlyBytes ? 0 : after.get(QueueOption.MAX_MESSAGES);
         long maxBytes = option == QueueOption.MAX_MESSAGES ? 0 : after.get(QueueOption.MAX_BYTES);
-        Judgement found = maxMessages == 0 ? Judgement.HARMLESS : room(maxMessages, use.load, "");
+        Judgement found = maxMessages == 0 ? Judgement.HARMLESS : room(maxMessages, use, "");
         if (maxBytes > 0) {
             long size = use.load.averageBytes(use.averageBytes);
             long each = size == 0 ? USUAL_BYTES : size;
@@ -170,7 +242,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             found = found.or(
                     maxBytes < each && option == QueueOption.MAX_BYTES
                             ? Judgement.harmful(fit + "the queue is in use")
-                            : room(maxBytes / each, use.load, fit));
+                            : room(maxBytes / each, use, fit));
         }
         return option == QueueOption.OVERFLOW
                 ? found.or(Judgement.warning("it applies when the queue reaches its length limit"))
@@ -178,7 +250,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /** A limit that stays has already met the queue's bursts, so only the backlog counts for its rules. */
-    private Judgement room(long fitting, QueueLoad load, String prefix) {
+    private Judgement room(long fitting, Use use, String prefix) {
+        QueueLoad load = use.load;
         long backlog = load.peak(point -> point.waiting() + point.unacked());
         // A queue that has just as many messages as fit is full.
         Judgement found = Judgement.of(
@@ -189,6 +262,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         long burst = load.max(QueueLoad.Partition::burst);
         long unrecorded = load.max(QueueLoad.Partition::unrecorded);
         found = found.or(Judgement.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
+        if (use.fallback != null && fitting < MIN_FALLBACK_MESSAGES) {
+            found = found.or(Judgement.harmful(prefix + "a few failures would fill it, and " + use.fallback.what()));
+        }
         return fitting < unrecorded
                 ? found.or(Judgement.unknown(prefix + "the queue has had " + plural(unrecorded, "message")
                         + ", but its backlog is recorded for less than " + QueueLoad.MIN_RECORD_MS / MINUTE_MS
@@ -197,8 +273,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /** Where no message waits, the oldest one is unacked. Otherwise its age does not show when it was delivered. */
-    private Judgement ackTime(QueueLoad load) {
-        long timeoutMs = after.get(QueueOption.ACK_TIMEOUT_MS);
+    static Judgement ackTime(long timeoutMs, QueueLoad load) {
         long unackedMs = load.peak(point -> point.waiting() == 0 ? point.oldestAgeMs() : 0);
         if (timeoutMs < unackedMs) {
             return Judgement.harmful("a message was still unacked after " + unackedMs + " ms");

@@ -3,11 +3,10 @@ package io.sluice.tenantmanager.service.inuse;
 import static io.sluice.tenantmanager.service.forecast.Consequence.plural;
 
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.KafkaNames;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.protocol.RabbitArguments;
+import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -24,7 +23,6 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,24 +30,22 @@ import org.jspecify.annotations.Nullable;
  * options include those of the queue's policy, so a value may move between a queue and a policy. Safe for any thread.
  */
 record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) {
-    /** Adapters recognize their queues by these labels. */
-    private static final List<String> MARKERS =
-            List.of(RabbitArguments.LABEL, KafkaNames.MARK, "amqp.queue", "amqp.form");
-
-    private static final Pattern PROTOCOL_LABEL = Pattern.compile("(amqp|kafka|sqs)\\..*(?<!Timestamp)");
-
     /**
      * The harmful changes of one queue.
      *
      * @param parts its partitions as they are now
      * @param others changes of what is no option
-     * @param first its dead-letter exchange if it had none before, or null
+     * @param after its effective options after the change
+     * @param gainsExchange whether it gets its first dead-letter exchange. If that leads to no queue, the messages that
+     *     stay now will be dropped
      */
     record Changed(
             List<QueuePart> parts,
             List<OptionChange> options,
             List<Other> others,
-            @Nullable FirstExchange first) {
+            QueueOptions after,
+            boolean gainsExchange,
+            GroupRoutes routes) {
         /** Compares effective options. */
         static Changed of(
                 List<QueuePart> parts,
@@ -57,13 +53,18 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 QueueOptions after,
                 List<Other> others,
                 GroupRoutes routes) {
+            boolean gainsExchange = before.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty()
+                    && !after.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty();
+            return new Changed(parts, OptionChange.between(before, after), others, after, gainsExchange, routes);
+        }
+
+        /** Returns whether its dead letters reach a queue after the change. */
+        Future<Boolean> hasRoute() {
             String exchange = after.get(QueueOption.DEAD_LETTER_EXCHANGE);
-            boolean isFirst = before.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty() && !exchange.isEmpty();
-            return new Changed(
-                    parts,
-                    OptionChange.between(before, after),
-                    others,
-                    isFirst ? new FirstExchange(exchange, routes) : null);
+            return exchange.isEmpty()
+                    ? Future.succeededFuture(
+                            !after.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty())
+                    : routes.leadsToQueue(exchange);
         }
 
         Changed withoutRoutes() {
@@ -73,11 +74,13 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                             .filter(each -> each.rule().check() != HarmRule.Check.ROUTE)
                             .toList(),
                     others,
-                    first);
+                    after,
+                    gainsExchange,
+                    routes);
         }
 
         boolean isEmpty() {
-            return options.isEmpty() && others.isEmpty() && first == null;
+            return options.isEmpty() && others.isEmpty() && !gainsExchange;
         }
 
         boolean losesRoute() {
@@ -92,15 +95,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         }
     }
 
-    /** A queue's first dead-letter exchange. If it leads to no queue, the messages that stay now will be dropped. */
-    record FirstExchange(String name, GroupRoutes routes) {}
-
-    /** @param refuses whether the change is harmful for a queue in use; otherwise it gets a warning */
-    record Other(HarmRule rule, String change, boolean refuses) {
-        Judgement judge(String evidence) {
-            return refuses ? Judgement.harmful(evidence) : Judgement.warning(evidence);
-        }
-    }
+    /** @param change names the field and its values */
+    record Other(HarmRule rule, String change, Function<OptionChange.Use, Judgement> judge) {}
 
     /** Judges the queues that both definitions have, and the temporary queues that new queues take over. */
     Future<List<UseFinding>> ofDefinition(TenantRecord before, TenantRecord after, Assumption assumed) {
@@ -134,13 +130,24 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 .anyMatch(each -> each.rule().check() == HarmRule.Check.ROUTE);
         UseFinding.Kind kind = losesOwn ? UseFinding.Kind.LOSS : UseFinding.Kind.SETTING;
         String item = queue.item(before);
+        ShardUseSearch.Look own = () -> uses.ofDeadLetterRoute(before, queue.parts, item)
+                .get()
+                .map(found -> found.stream().map(each -> each.withKind(kind)).toList());
         return new Searches.Search(
-                () -> uses.ofDeadLetterRoute(before, queue.parts, item)
-                        .get()
-                        .map(found ->
-                                found.stream().map(each -> each.withKind(kind)).toList()),
+                ShardUseSearch.firstOf(List.of(own, ofRouteOfFallback(before, queue, item))),
                 () -> List.of(UseFinding.unknown(item, subject(queue), Searches.NO_RESPONSE)
                         .withKind(kind)));
+    }
+
+    /** Searches the use of a fallback queue that loses its own dead-letter route, such as an idle retry queue. */
+    ShardUseSearch.Look ofRouteOfFallback(TenantRecord tenant, Changed queue, String item) {
+        String change = subject(queue) + ": the loss of its dead-letter route";
+        HarmRule rule = HarmTable.of(Scope.QUEUE, QueueOption.DEAD_LETTER_EXCHANGE.label());
+        return () -> uses.ofFallback(tenant, queue.parts, queue.routes, item)
+                .get()
+                .map(found -> found.stream()
+                        .flatMap(each -> Judgement.inUse(each).findings(item, change, rule).stream())
+                        .toList());
     }
 
     private Future<List<Changed>> changedIn(
@@ -155,8 +162,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         : effective(group, assumed)
                                 .compose(options -> control.runOnWorker(() -> {
                                     List<Changed> found = new ArrayList<>();
-                                    edited.forEach(queue -> found.add(
-                                            changed(tenant.parts(group.name(), queue.name()), queue, options, routes)));
+                                    edited.forEach(queue -> found.add(changed(
+                                            tenant.parts(group.name(), queue.name()), queue, next, options, routes)));
                                     for (QueuePart part : temporary) {
                                         QueueRecord queue =
                                                 next.queues().get(part.queue().name());
@@ -164,7 +171,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                                         if (queue != null
                                                 && QueueSurvey.canTakeOver(
                                                         part.queue().options(), queue.options())) {
-                                            found.add(changed(List.of(part), queue, options, routes)
+                                            found.add(changed(List.of(part), queue, next, options, routes)
                                                     .withoutRoutes());
                                         }
                                     }
@@ -204,21 +211,39 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 : Future.succeededFuture(own);
     }
 
+    /** @param group the queue's group after the change */
     private static Changed changed(
-            List<QueuePart> parts, QueueRecord next, Function<QueueRecord, QueueOptions> options, GroupRoutes routes) {
+            List<QueuePart> parts,
+            QueueRecord next,
+            GroupRecord group,
+            Function<QueueRecord, QueueOptions> options,
+            GroupRoutes routes) {
         QueueRecord queue = parts.get(0).queue();
-        List<Other> labels = new ArrayList<>();
-        queue.labels().forEach((name, value) -> {
-            String now = next.labels().get(name);
-            if (!value.equals(now)
-                    && (MARKERS.contains(name) || PROTOCOL_LABEL.matcher(name).matches())) {
-                labels.add(new Other(
-                        HarmTable.of(Scope.QUEUE, "labels"),
-                        (now == null ? "removing" : "changing") + " the label " + name,
-                        now == null && MARKERS.contains(name) || name.equals(RabbitArguments.LABEL)));
-            }
-        });
-        return Changed.of(parts, options.apply(queue), options.apply(next), labels, routes);
+        List<Other> others = new ArrayList<>();
+        LabelChange.between(queue.labels(), next.labels())
+                .forEach(each -> others.add(new Other(each.rule(), each.describe(), each::judge)));
+        QueueRecord target = next.deadLetterQueue().equals(queue.deadLetterQueue())
+                ? null
+                : group.queues().get(next.deadLetterQueue());
+        if (target != null) {
+            others.addAll(ofNewDeadLetterQueue(target.name(), options.apply(target)));
+        }
+        return Changed.of(parts, options.apply(queue), options.apply(next), others, routes);
+    }
+
+    /** No change of its TTL shows that a new or hitherto unused queue would drop the dead letters too soon. */
+    private static List<Other> ofNewDeadLetterQueue(String name, QueueOptions target) {
+        long lifeMs = QueueSurvey.lifeMs(target);
+        if (lifeMs == 0 || lifeMs >= OptionChange.MIN_FALLBACK_TTL_MS || Forwarding.EXPIRED.isSetIn(target)) {
+            return List.of();
+        }
+        return List.of(new Other(
+                HarmTable.of(Scope.QUEUE, QueueOption.TTL_MS.label()),
+                "the dead-letter queue " + name + ", whose messages expire after only " + lifeMs + " ms,",
+                use -> {
+                    UseFinding finding = use.finding();
+                    return finding == null ? Judgement.HARMLESS : Judgement.inUse(finding);
+                }));
     }
 
     /** Returns the searches for all changes but lost dead-letter routes, whose item depends on the request. */
@@ -226,32 +251,34 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         List<Searches.Search> searches = new ArrayList<>();
         for (Changed all : changed) {
             Changed queue = all.withoutRoutes();
-            if (queue.first != null) {
-                searches.add(ofFirstExchange(tenant, queue, queue.first));
+            if (queue.gainsExchange) {
+                searches.add(ofFirstExchange(tenant, queue));
             }
             if (!queue.options.isEmpty() || !queue.others.isEmpty()) {
                 searches.add(new Searches.Search(
-                        () -> use(tenant, queue).map(use -> judge(tenant, queue, use)),
-                        () -> findings(tenant, queue, OptionChange::unjudged, Searches.NO_RESPONSE)));
+                        () -> use(tenant, queue).map(use -> findings(tenant, queue, use)),
+                        () -> findings(tenant, queue, null)));
             }
         }
         return searches;
     }
 
-    private Searches.Search ofFirstExchange(TenantRecord tenant, Changed queue, FirstExchange first) {
+    private Searches.Search ofFirstExchange(TenantRecord tenant, Changed queue) {
         String item = queue.item(tenant);
         String option = QueueOption.DEAD_LETTER_EXCHANGE.label();
         Function<Judgement, List<UseFinding>> findings = judgement -> judgement.findings(
                 item,
-                subject(queue) + ": " + option + " from none to " + first.name,
+                subject(queue) + ": " + option + " from none to " + queue.after.get(QueueOption.DEAD_LETTER_EXCHANGE),
                 HarmTable.of(Scope.QUEUE, option));
         String loss = "that exchange does not exist or leads to no queue, so dead letters would be dropped, and ";
         return new Searches.Search(
-                () -> first.routes
-                        .leadsToQueue(first.name)
+                () -> queue.hasRoute()
                         .compose(leads -> leads
                                 ? Future.succeededFuture(List.<UseFinding>of())
-                                : uses.ofQueue(tenant, queue.parts, item).get())
+                                : ShardUseSearch.firstOf(List.of(
+                                                uses.ofQueue(tenant, queue.parts, item),
+                                                uses.ofFallback(tenant, queue.parts, queue.routes, item)))
+                                        .get())
                         .map(found -> found.isEmpty()
                                 ? found
                                 : findings.apply(
@@ -264,33 +291,38 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 ? QueueLoad.read(uses.shards(), queue.parts)
                 : Future.succeededFuture(QueueLoad.NONE);
         Peak peak = samples.peak(tenant.name());
-        return load.compose(loaded -> uses.ofQueue(tenant, queue.parts, queue.item(tenant))
-                .get()
-                .map(found -> new OptionChange.Use(
-                        found.isEmpty() ? null : found.get(0),
-                        loaded,
-                        peak.averageBytes(),
-                        peak.misses(tenant.createdMs(), QueueLoad.MIN_RECORD_MS))));
-    }
-
-    private static List<UseFinding> judge(TenantRecord tenant, Changed queue, OptionChange.Use use) {
-        UseFinding finding = use.finding();
-        return findings(tenant, queue, change -> change.judge(use), finding == null ? null : finding.what());
-    }
-
-    /** @param evidence of the queue's use; null if it is unused */
-    private static List<UseFinding> findings(
-            TenantRecord tenant, Changed queue, Function<OptionChange, Judgement> judge, @Nullable String evidence) {
         String item = queue.item(tenant);
-        String subject = subject(queue) + ": ";
+        return load.compose(loaded -> {
+            Future<List<UseFinding>> own =
+                    uses.ofQueue(tenant, queue.parts, item).get();
+            Future<List<UseFinding>> fallback = loaded.hasConsumer()
+                    ? Future.succeededFuture(List.of())
+                    : uses.ofFallback(tenant, queue.parts, queue.routes, item).get();
+            Future<Boolean> hasRoute = queue.hasRoute();
+            return Future.all(own, fallback, hasRoute)
+                    .map(done -> new OptionChange.Use(
+                            firstOrNull((own.result().isEmpty() ? fallback : own).result()),
+                            loaded,
+                            peak.averageBytes(),
+                            peak.misses(tenant.createdMs(), QueueLoad.MIN_RECORD_MS),
+                            firstOrNull(fallback.result()),
+                            hasRoute.result()));
+        });
+    }
+
+    private static @Nullable UseFinding firstOrNull(List<UseFinding> found) {
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** @param use null if the queue could not be examined */
+    private static List<UseFinding> findings(TenantRecord tenant, Changed queue, OptionChange.@Nullable Use use) {
+        List<Other> changes = new ArrayList<>();
+        queue.options.forEach(each -> changes.add(new Other(each.rule(), each.describe(), each::judge)));
+        changes.addAll(queue.others);
         List<UseFinding> found = new ArrayList<>();
-        for (OptionChange each : queue.options) {
-            found.addAll(judge.apply(each).findings(item, subject + each.describe(), each.rule()));
-        }
-        if (evidence != null) {
-            for (Other each : queue.others) {
-                found.addAll(each.judge(evidence).findings(item, subject + each.change, each.rule));
-            }
+        for (Other each : changes) {
+            Judgement judgement = use == null ? Judgement.unjudged(each.rule) : each.judge.apply(use);
+            found.addAll(judgement.findings(queue.item(tenant), subject(queue) + ": " + each.change, each.rule));
         }
         return found;
     }

@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.service.inuse;
 
 import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueReports;
@@ -80,6 +82,16 @@ record QueueLoad(List<Partition> partitions) {
                     return shards.ask(group.shard(), ShardQuestion.QUEUE_PAST, new QueuePast.Query(group.id(), queueId))
                             .map(past -> Optional.of(new Partition(report, past.points())));
                 });
+    }
+
+    /** Returns whether the queue has a consumer, or pull receives have probably taken messages within the last hour. */
+    boolean hasConsumer() {
+        return sum(each -> each.stats().consumers()) > 0
+                || (total(QueuePast.Point::out) > 0 && sum(each -> each.stats().consumed()) > 0);
+    }
+
+    boolean onlyForwards(Forwarding way, QueueOptions options) {
+        return !partitions.isEmpty() && partitions.stream().allMatch(each -> way.isPurposeOf(options, each.stats()));
     }
 
     long max(ToLongFunction<Partition> value) {

@@ -128,6 +128,10 @@ public final class RoutingHarms {
         outcome.queues.stream()
                 .filter(QueueHarms.Changed::losesRoute)
                 .forEach(each -> routes.add(uses.ofPolicyRoute(subject.tenant, policyName(), each.parts())));
+        String item = ItemNames.of("policy", subject.tenant.name(), subject.group.name(), policyName());
+        outcome.queues.stream()
+                .filter(QueueHarms.Changed::losesRoute)
+                .forEach(each -> routes.add(queues.ofRouteOfFallback(subject.tenant, each, item)));
         List<Searches.Search> searches = outcome.queues.stream()
                 .flatMap(queue -> queues.searches(subject.tenant, List.of(queue)).stream()
                         .map(search -> underPolicy(search, queue.parts().get(0).queue())))
@@ -204,8 +208,14 @@ public final class RoutingHarms {
         long oldMs = before == null ? 0 : before.idleMs();
         long newMs = after == null ? 0 : after.idleMs();
         return rule.direction().covers(oldMs, newMs)
-                ? List.of(new QueueHarms.Other(rule, rule.name() + " from " + oldMs + " to " + newMs, false))
+                ? List.of(new QueueHarms.Other(
+                        rule, rule.name() + " from " + oldMs + " to " + newMs, use -> judgeExpiry(newMs, use)))
                 : List.of();
+    }
+
+    private static Judgement judgeExpiry(long idleMs, OptionChange.Use use) {
+        UseFinding finding = use.finding();
+        return finding == null ? Judgement.HARMLESS : use.ofFallbackTime(idleMs).or(Judgement.warning(finding.what()));
     }
 
     private Future<Boolean> losesAlternate(HomePolicies before, HomePolicies after) {

@@ -9,6 +9,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.QueueSurvey;
@@ -97,6 +98,32 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
         return firstOf(List.of(
                 look(sought, group, query),
                 ofDeadLetters(sought, "queue " + group.name() + "/" + queue, group, query)));
+    }
+
+    /**
+     * Searches for a queue or exchange in use whose dead letters or unroutable messages can reach the queue. Such a
+     * <em>fallback queue</em> is empty as long as nothing fails. The findings stop only changes that check settings.
+     */
+    Look ofFallback(TenantRecord tenant, List<QueuePart> parts, GroupRoutes routes, String item) {
+        GroupRecord group = parts.get(0).group();
+        QueueRecord queue = parts.get(0).queue();
+        String subject = "queue " + QueuePart.addressOf(parts);
+        Sought sought =
+                new Sought(tenant, item, subject, row -> "it may take the unroutable messages of an exchange, ");
+        Look deadLetters = queue.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+                ? ofGroups(tenant, List.of(group), subject, item)
+                : ofDeadLetters(sought, subject, group, UsePage.Query.of(group.id(), Subject.ROUTING, queue.id(), ""));
+        Look unroutable = () -> routes.alternateRoutesTo(queue.name())
+                .compose(changes -> firstOf(changes.stream()
+                                .map(change -> look(sought, group, UsePage.Query.of(group.id(), change)))
+                                .toList())
+                        .get())
+                .otherwise(silent(sought, group));
+        return () -> firstOf(List.of(deadLetters, unroutable))
+                .get()
+                .map(found -> found.stream()
+                        .map(each -> each.withKind(UseFinding.Kind.SETTING))
+                        .toList());
     }
 
     private Look ofDeadLetters(Sought route, String subject, GroupRecord group, UsePage.Query query) {

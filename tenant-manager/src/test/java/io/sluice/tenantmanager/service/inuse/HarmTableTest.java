@@ -56,6 +56,7 @@ class HarmTableTest {
             case GROUP -> fields("Group", "exchanges", "bindings", "policies");
             case QUEUE ->
                 Stream.concat(fields("Queue"), QueueOption.ALL.stream().map(QueueOption::label));
+            case LABEL -> throw new IllegalArgumentException("the adapters compare their labels with the manual");
             case EXCHANGE -> fields("Exchange").filter(name -> !name.equals("delayed"));
             case BINDING -> fields("Binding");
             case POLICY -> fields("Policy");
@@ -64,7 +65,7 @@ class HarmTableTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Scope.class)
+    @EnumSource(value = Scope.class, names = "LABEL", mode = EnumSource.Mode.EXCLUDE)
     void everyFieldHasOneRule(Scope scope) {
         assertThat(HarmTable.RULES.stream()
                         .filter(rule -> rule.scope() == scope)
@@ -92,6 +93,31 @@ class HarmTableTest {
         }
     }
 
+    @Test
+    void eachLabelHasItsDefaultInTheManualAndAValueThatFitsItsDirection() throws IOException {
+        String page = Files.readString(PAGE);
+        LabelChange.READERS.forEach(
+                (name, reader) -> assertThat(page).contains("\n| `" + name + "` | " + reader.apply("") + " |\n"));
+        for (HarmRule rule : HarmTable.RULES) {
+            if (rule.scope() == Scope.LABEL) {
+                assertThat(LabelChange.READERS
+                                .getOrDefault(rule.name(), text -> text)
+                                .apply(""))
+                        .as(rule.name())
+                        .isInstanceOf(typeFor(rule.direction()));
+            }
+        }
+    }
+
+    private static Class<?> typeFor(HarmRule.Direction direction) {
+        return switch (direction) {
+            case LOWER, TIGHTER, HIGHER -> Long.class;
+            case ON, OFF -> Boolean.class;
+            case REPLACED -> String.class;
+            case NEVER, ANY -> Object.class;
+        };
+    }
+
     private static String row(HarmRule rule) {
         String part =
                 rule.scope().name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("api", "API");
@@ -102,12 +128,7 @@ class HarmTableTest {
     @Test
     void theDirectionOfEachOptionFitsItsType() {
         for (QueueOption<?> option : QueueOption.ALL) {
-            Class<?> type = switch (HarmTable.of(Scope.QUEUE, option.label()).direction()) {
-                case LOWER, TIGHTER, HIGHER -> Long.class;
-                case ON, OFF -> Boolean.class;
-                case REPLACED -> String.class;
-                case NEVER, ANY -> Object.class;
-            };
+            Class<?> type = typeFor(HarmTable.of(Scope.QUEUE, option.label()).direction());
             assertThat(QueueOptions.DEFAULT.json(option)).as(option.label()).isInstanceOf(type);
         }
     }

@@ -35,7 +35,9 @@ class OptionChangeTest {
                 UseFinding.found("", "queue g/q", "1 consumer"),
                 new QueueLoad(List.of(new QueueLoad.Partition(report, points))),
                 100,
-                restarted);
+                restarted,
+                null,
+                false);
     }
 
     @ParameterizedTest
@@ -102,5 +104,30 @@ class OptionChangeTest {
         QueueOptions before = QueueOptions.DEFAULT.with(QueueOption.TTL_MS, 5_000L);
         assertThat(gravest(before, before.with(QueueOption.DELAY_MS, 10_000L), use(60, false)))
                 .isEqualTo(Judgement.Level.WARNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sqs.VisibilityTimeout, 300, 0, HARMFUL",
+        "sqs.VisibilityTimeout, 300, 60, WARNING",
+        "sqs.VisibilityTimeout, 300, 600, HARMLESS",
+        // An invalid value has the effect of the default.
+        "sqs.VisibilityTimeout, 300, 600000, WARNING",
+        "sqs.ContentBasedDeduplication, true, True, HARMFUL",
+        "sqs.ContentBasedDeduplication, false, true, HARMLESS",
+        "sqs.DeduplicationScope, queue, '', HARMLESS",
+        "sqs.MaximumMessageSize, '', 1024, WARNING",
+        "kafka.max.message.bytes, '', 1024, HARMFUL",
+        "kafka.max.message.bytes, 1100000, '', WARNING",
+        "kafka.message.timestamp.before.max.ms, '', 3600, HARMFUL",
+        "kafka.message.timestamp.before.max.ms, 3600, 9999999999999999999, HARMLESS",
+        "kafka.segment.ms, 1000, 1, HARMLESS"
+    })
+    void aLabelIsJudgedByTheValueThatItsAdapterUses(String label, String from, String to, Judgement.Level expected) {
+        assertThat(LabelChange.between(Map.of(label, from), Map.of(label, to)).stream()
+                        .map(change -> change.judge(use(60, false)))
+                        .reduce(Judgement.HARMLESS, Judgement::or)
+                        .level())
+                .isEqualTo(expected);
     }
 }
