@@ -118,6 +118,14 @@ public final class QueueQueries {
         return queue != null && queue.definition().isDelayQueue();
     }
 
+    /** Whether the queue has a dead-letter exchange, and no filters or keys for which it could drop a message. */
+    public boolean onlyDeadLettersLackRoutes(long groupId, long queueId) {
+        Queue queue = queue(groupId, queueId);
+        return queue != null
+                && queue.definition().hasDeadLetterExchange()
+                && queue.definition().form() == GroupForm.WORK;
+    }
+
     /** Returns messages without delivering them, or null if the queue does not exist. */
     public @Nullable List<StoredMessage> peek(Peek peek) {
         Queue queue = queue(peek.groupId(), peek.queueId());

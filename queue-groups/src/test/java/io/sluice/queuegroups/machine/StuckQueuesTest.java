@@ -6,6 +6,7 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.HeapAccount;
+import io.sluice.metrics.Event;
 import io.sluice.metrics.Events;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
@@ -45,8 +46,8 @@ final class StuckQueuesTest {
 
     private final RecordingMeters meters = new RecordingMeters();
     private final NodeStats node = new NodeStats(meters, new Tenants(), HeapAccount.unlimited());
-    private final ShardStats stats =
-            new ShardStats(0, node, new DroppedMessages("shard-0", node, new Events(() -> 0)), group -> {});
+    private final Events events = new Events(() -> 0);
+    private final ShardStats stats = new ShardStats(0, node, new DroppedMessages("shard-0", node, events), group -> {});
     private Harness h = new Harness();
     private final int epoch = h.openProducer(1);
     private long sequence = 1;
@@ -398,6 +399,43 @@ final class StuckQueuesTest {
         walk();
 
         assertThat(meters.count("acme/sluice_dropped_total/unrouted")).isEqualTo(3);
+        assertThat(eventTexts()).singleElement().asString().startsWith("Exchange amq.direct of queue group ");
+    }
+
+    @Test
+    void publishingWithoutSubscribersIsNoDrop() {
+        RoutedGroup group = new RoutedGroup().raised();
+        h = group.home();
+        group.queue(10, Map.of());
+        walk();
+        group.publish("amq.fanout", Harness.plain(1, 3));
+        group.publish("amq.topic", Harness.plain(4, 3));
+        walk();
+        assertThat(eventTexts()).isEmpty();
+
+        group.bind("amq.topic", 10, "some.other.key");
+        group.publish("amq.topic", Harness.plain(7, 2));
+        walk();
+        assertThat(meters.count("acme/sluice_dropped_total/unrouted")).isEqualTo(2);
+    }
+
+    @Test
+    void aDeadLetterWithoutARouteIsBlamedOnTheExchange() {
+        RoutedGroup group = new RoutedGroup().raised();
+        h = group.home();
+        group.queue(10, Map.of("x-message-ttl", 1_000, "x-dead-letter-exchange", "missing"));
+        group.bind("amq.fanout", 10, "");
+        group.publish("amq.fanout", Harness.plain(1, 1));
+        walk();
+        group.pass(5_000);
+        group.forward();
+        walk();
+
+        assertThat(eventTexts()).singleElement().asString().contains("dead-letter exchange exists");
+    }
+
+    private List<String> eventTexts() {
+        return events.find(null, any -> true, 10).stream().map(Event::text).toList();
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.sluice.tenantmanager.lag;
 
 import io.sluice.metrics.Meters;
+import io.sluice.protocol.MappedNames;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lag.UncommittedPartitions.Reading;
 import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.service.inspect.TransactionReader;
 import io.vertx.core.Context;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -67,16 +70,24 @@ public final class LagWatch implements AutoCloseable {
                 limit -> rows.get().limit(leads.getAsBoolean() ? limit : 0).toList());
     }
 
-    private Future<List<TopicLag>> readUncommitted(String name, String home, ConsumerLags.Group group, int maxCount) {
+    private Future<Reading> readUncommitted(String name, String home, ConsumerLags.Group group, int maxCount) {
         TenantRecord tenant = lags.state().tenant(name);
         GroupRecord homeGroup = tenant == null ? null : tenant.group(home);
         if (tenant == null || homeGroup == null) {
-            return Future.succeededFuture(List.of());
+            return Future.succeededFuture(new Reading(List.of(), Set.of()));
         }
         return members.assigned(tenant.id(), home, group.id())
                 .compose(assigned -> assigned.isEmpty()
                         ? Future.failedFuture("the consumer group has no assignments at the moment")
-                        : lags.uncommitted(tenant, homeGroup, group, assigned, maxCount));
+                        : lags.uncommitted(tenant, homeGroup, group, assigned, maxCount)
+                                .map(topics -> new Reading(topics, queuesOf(assigned))));
+    }
+
+    private static Set<String> queuesOf(Map<String, List<Integer>> assigned) {
+        return assigned.entrySet().stream()
+                .filter(topic -> !topic.getValue().isEmpty())
+                .map(topic -> MappedNames.queue(topic.getKey()))
+                .collect(Collectors.toSet());
     }
 
     private void pause(long ms, StalledPartitions stalls) {
@@ -104,8 +115,8 @@ public final class LagWatch implements AutoCloseable {
             long nowMs = TimeUnit.NANOSECONDS.toMillis(startNs);
             UncommittedPartitions.Pass pass = uncommitted.begin(tenant.name(), nowMs);
             return new LagWalk(lags, tenant, MAX_OF_A_TENANT, silentShards)
-                    .observedBy((home, group) ->
-                            stalls.compare(tenant.name(), home, group, pass.waiting(home, group), nowMs))
+                    .observedBy((home, group) -> stalls.compare(
+                            tenant.name(), home, group, pass.waiting(home, group), pass.unassigned(home, group), nowMs))
                     .run()
                     .andThen(walked -> pass.end());
         }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,9 +79,16 @@ final class StalledPartitions {
     /**
      * @param home the queue group of the consumer group
      * @param uncommitted the group's partitions without a committed offset in which records wait
+     * @param unassigned the streams in which the group's offsets remain, although no member reads them
      * @param nowMs by a monotonic clock
      */
-    void compare(String tenant, String home, ConsumerLags.Group group, List<Partition> uncommitted, long nowMs) {
+    void compare(
+            String tenant,
+            String home,
+            ConsumerLags.Group group,
+            List<Partition> uncommitted,
+            Set<String> unassigned,
+            long nowMs) {
         if (group.memberCount() == 0) {
             return;
         }
@@ -91,6 +99,9 @@ final class StalledPartitions {
         }
         List<Position> waiting = new ArrayList<>();
         for (TopicLag topic : group.topics()) {
+            if (unassigned.contains(topic.queue())) {
+                continue;
+            }
             String queue = home + "/" + topic.queue();
             topic.partitions().stream()
                     .filter(each -> each.lag() > 0)

@@ -7,14 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Follows the partitions that are assigned to a consumer group's members, and have no committed offset. Only the
  * group's coordinator has the assignments, so they are requested for a few groups of each tenant in rotation.
  *
- * <p>Records <em>wait</em> in such a partition if it has any, and the group has no offset at all. If the group has
- * other offsets, a record must also have arrived since the partition was found. A consumer may begin at the end, and
- * some clients commit only after their first record.
+ * <p>Records <em>wait</em> in such a partition once a record has arrived since the partition was found. A consumer may
+ * begin at the end, and some clients commit only after their first record.
+ *
+ * <p>The same requests show the topics in which a group has offsets, but no assigned partition.
  *
  * <p>Safe for any thread.
  */
@@ -36,8 +38,11 @@ final class UncommittedPartitions {
     @FunctionalInterface
     interface Source {
         /** Fails if the assignments or the ends are unknown at the moment. */
-        Future<List<TopicLag>> read(String tenant, String home, ConsumerLags.Group group, int max);
+        Future<Reading> read(String tenant, String home, ConsumerLags.Group group, int max);
     }
+
+    /** @param assignedQueues the streams of which a member has a partition, with or without a committed offset */
+    record Reading(List<TopicLag> uncommitted, Set<String> assignedQueues) {}
 
     /** @param queue the name of the topic's stream */
     record Partition(String queue, int number) {}
@@ -49,6 +54,9 @@ final class UncommittedPartitions {
 
     private static final class OfTenant {
         final Map<GroupKey, Map<Partition, Ends>> groups = new HashMap<>();
+        /** The streams in which each group has offsets, but no assigned partition. Each counts as one partition. */
+        final Map<GroupKey, Set<String>> unassigned = new HashMap<>();
+
         int partitionCount;
         /** The index of the first group of the next request, among the tenant's groups with consumers. */
         int nextIndex;
@@ -82,10 +90,15 @@ final class UncommittedPartitions {
             GroupKey key = new GroupKey(home, group.id());
             if (requestCount < MAX_GROUPS_AT_ONCE && isDue(tenant, visited.size(), nowMs)) {
                 requestCount++;
-                source.read(tenant, home, group, MAX_OF_A_TENANT).onSuccess(topics -> store(tenant, key, topics));
+                source.read(tenant, home, group, MAX_OF_A_TENANT).onSuccess(read -> store(tenant, key, group, read));
             }
             visited.add(key);
             return findWaiting(tenant, key, group);
+        }
+
+        /** Returns the streams in which the group has offsets, and is known to have no assigned partition. */
+        Set<String> unassigned(String home, ConsumerLags.Group group) {
+            return findUnassigned(tenant, new GroupKey(home, group.id()));
         }
 
         /** Removes the groups that no longer have consumers, and schedules the next requests. */
@@ -130,12 +143,15 @@ final class UncommittedPartitions {
     private Map<Partition, Ends> remove(OfTenant state, GroupKey key) {
         Map<Partition, Ends> removed = state.groups.getOrDefault(key, Map.of());
         state.groups.remove(key);
-        state.partitionCount -= removed.size();
-        partitionCount -= removed.size();
+        int count =
+                removed.size() + state.unassigned.getOrDefault(key, Set.of()).size();
+        state.unassigned.remove(key);
+        state.partitionCount -= count;
+        partitionCount -= count;
         return removed;
     }
 
-    private synchronized void store(String tenant, GroupKey key, List<TopicLag> topics) {
+    private synchronized void store(String tenant, GroupKey key, ConsumerLags.Group group, Reading reading) {
         OfTenant state = tenants.get(tenant);
         if (state == null) {
             return;
@@ -143,7 +159,7 @@ final class UncommittedPartitions {
         Map<Partition, Ends> earlier = remove(state, key);
         int capacity = (partitionCount < MAX_PARTITIONS ? MAX_OF_A_TENANT : MIN_OF_A_TENANT) - state.partitionCount;
         Map<Partition, Ends> found = new HashMap<>();
-        for (TopicLag topic : topics) {
+        for (TopicLag topic : reading.uncommitted) {
             for (TopicLag.Position at : topic.partitions()) {
                 Partition partition = new Partition(topic.queue(), at.partition());
                 Ends before = earlier.get(partition);
@@ -152,11 +168,23 @@ final class UncommittedPartitions {
                 }
             }
         }
-        if (!found.isEmpty()) {
+        Set<String> unassigned = group.topics().stream()
+                .map(TopicLag::queue)
+                .filter(queue -> !reading.assignedQueues.contains(queue))
+                .limit(Math.max(0, capacity - found.size()))
+                .collect(Collectors.toUnmodifiableSet());
+        int count = found.size() + unassigned.size();
+        if (count > 0) {
             state.groups.put(key, found);
-            state.partitionCount += found.size();
-            partitionCount += found.size();
+            state.unassigned.put(key, unassigned);
+            state.partitionCount += count;
+            partitionCount += count;
         }
+    }
+
+    private synchronized Set<String> findUnassigned(String tenant, GroupKey key) {
+        OfTenant state = tenants.get(tenant);
+        return state == null ? Set.of() : state.unassigned.getOrDefault(key, Set.of());
     }
 
     private synchronized List<Partition> findWaiting(String tenant, GroupKey key, ConsumerLags.Group group) {
@@ -165,7 +193,7 @@ final class UncommittedPartitions {
         Map<String, Set<Integer>> committed = new HashMap<>();
         return found.entrySet().stream()
                 .filter(each -> each.getValue().last.lag() > 0)
-                .filter(each -> group.topics().isEmpty() || each.getValue().last.end() > each.getValue().firstEnd)
+                .filter(each -> each.getValue().last.end() > each.getValue().firstEnd)
                 .map(Map.Entry::getKey)
                 .filter(each -> !committed
                         .computeIfAbsent(each.queue, group::committedIn)

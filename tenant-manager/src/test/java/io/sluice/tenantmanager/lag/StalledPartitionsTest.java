@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -14,11 +15,13 @@ class StalledPartitionsTest {
     /** The end of the partition 7, which is assigned to every group, and has no committed offset. */
     private long uncommittedEnd;
 
+    private Set<String> assignedQueues = Set.of("t");
     private final List<String> requested = new ArrayList<>();
     private final UncommittedPartitions uncommitted = new UncommittedPartitions((tenant, home, group, max) -> {
         requested.add(group.id());
         var position = new TopicLag.Position(7, -1, 0, 0, uncommittedEnd);
-        return Future.succeededFuture(List.of(new TopicLag("t", "t", List.of(position))));
+        return Future.succeededFuture(
+                new UncommittedPartitions.Reading(List.of(new TopicLag("t", "t", List.of(position))), assignedQueues));
     });
 
     /** Partition 0 advances with the time, 1 is at the offset, and 2 has no lag. */
@@ -40,7 +43,8 @@ class StalledPartitionsTest {
 
     private void compare(String tenant, long nowMs, List<ConsumerLags.Group> groups) {
         UncommittedPartitions.Pass pass = uncommitted.begin(tenant, nowMs);
-        groups.forEach(group -> stalls.compare(tenant, "kafka", group, pass.waiting("kafka", group), nowMs));
+        groups.forEach(group -> stalls.compare(
+                tenant, "kafka", group, pass.waiting("kafka", group), pass.unassigned("kafka", group), nowMs));
         pass.end();
     }
 
@@ -52,9 +56,9 @@ class StalledPartitionsTest {
 
     @Test
     void stallsComeBeforeGroupsWithoutOffsetsAndTenantsAreServedInRotation() {
-        uncommittedEnd = 1;
         List<TopicLag> stalled = group(1, 0, 3).topics();
         for (long nowMs = 0; nowMs <= 180_000; nowMs += 60_000) {
+            uncommittedEnd++;
             stalls = stalls.nextRound();
             compare("external", nowMs, groups(20, List.of()));
             compare("many", nowMs, groups(20, stalled));
@@ -122,5 +126,29 @@ class StalledPartitionsTest {
         ConsumerLags.Group workers = new ConsumerLags.Group("workers", "connect", 2, List.of());
         round(240_000, workers);
         assertThat(round(300_000, workers)).isEmpty();
+    }
+
+    @Test
+    void consumersWithoutOffsetsMayHaveBegunAfterTheOldRecords() {
+        ConsumerLags.Group consumers = new ConsumerLags.Group("billing", "consumer", 1, List.of());
+        uncommittedEnd = 5;
+        round(0, consumers);
+        assertThat(round(60_000, consumers)).isEmpty();
+
+        uncommittedEnd = 6;
+        round(120_000, consumers);
+        assertThat(round(180_000, consumers)).containsExactly("tenant acme consumer_group billing group kafka [60.0]");
+    }
+
+    @Test
+    void aTopicStallsOnlyWhileAMemberHasOneOfItsPartitions() {
+        assignedQueues = Set.of("other");
+        round(0, group(1, 0, 3));
+        assertThat(round(60_000, group(1, 60_000, 3))).isEmpty();
+
+        assignedQueues = Set.of("other", "t");
+        assertThat(round(120_000, group(1, 120_000, 3))).isEmpty();
+        assertThat(round(180_000, group(1, 180_000, 3)))
+                .containsExactly("tenant acme consumer_group billing queue kafka/t partition 1 [60.0]");
     }
 }

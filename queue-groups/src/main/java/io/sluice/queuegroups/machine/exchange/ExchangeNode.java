@@ -57,6 +57,13 @@ final class ExchangeNode {
         return spec.type() == ExchangeType.X_DELAYED_MESSAGE;
     }
 
+    /** Whether the exchange serves publish/subscribe, and nobody subscribes at present. */
+    boolean lacksSubscribers() {
+        return (routesAs == ExchangeType.FANOUT || routesAs == ExchangeType.TOPIC)
+                && outgoing.isEmpty()
+                && spec.alternate().isEmpty();
+    }
+
     /** Estimates the heap of the exchange, without its bindings and their index. */
     long heapBytes() {
         return HEAP_BYTES

@@ -20,6 +20,9 @@ public final class ExchangeTraffic {
     /** The messages that were confirmed without a route since {@link #takeDropped}. */
     private long droppedCount;
 
+    /** The exchange to which the last of those messages was published. */
+    private String droppedExchange = "";
+
     /** What an exchange did with a message. */
     enum Outcome {
         ROUTED,
@@ -72,9 +75,9 @@ public final class ExchangeTraffic {
         }
     }
 
-    /** Counts messages that are not mandatory, and that reached no queue. */
-    public void countDropped(int messages) {
+    void countDropped(String exchange, int messages) {
         droppedCount += messages;
+        droppedExchange = exchange;
     }
 
     /** Returns the number of messages that were dropped since the last call. */
@@ -82,6 +85,10 @@ public final class ExchangeTraffic {
         long taken = droppedCount;
         droppedCount = 0;
         return taken;
+    }
+
+    public String droppedExchange() {
+        return droppedExchange;
     }
 
     void removeExchange(String exchange) {

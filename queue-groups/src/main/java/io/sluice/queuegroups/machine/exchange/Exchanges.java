@@ -86,6 +86,17 @@ public final class Exchanges {
         return traffic;
     }
 
+    /**
+     * Counts messages that are not mandatory, and that reached no queue. Publishing to a fanout or topic exchange
+     * without subscribers is ordinary, and does not count.
+     */
+    public void countDropped(String name, int messages) {
+        ExchangeNode exchange = find(name);
+        if (exchange == null || !exchange.lacksSubscribers()) {
+            traffic.countDropped(name, messages);
+        }
+    }
+
     /** Returns whether a delayed exchange has this name. */
     public boolean isDelayed(String name) {
         ExchangeNode exchange = byName.get(name);

@@ -63,6 +63,12 @@ public final class GroupQueries {
         return group == null ? 0 : group.queues().exchanges().traffic().takeDropped();
     }
 
+    /** Returns the exchange of the last message that {@link #takeUnrouted} has counted. */
+    public String unroutedExchange(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group == null ? "" : group.queues().exchanges().traffic().droppedExchange();
+    }
+
     /**
      * Returns the exception that quarantined the group, for logging. Returns null if there was none, or if this replica
      * restored the quarantined group from a snapshot.

@@ -24,7 +24,9 @@ import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.routing.RoutedMessages;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +142,9 @@ final class RoutingCommands {
     private void recordOutcome(RoutedMessages.BatchOutcome batch, Routing routing, PublishOutcomes outcomes) {
         RoutingRefusal refusal = batch.refusal();
         if (refusal == null || batch.isUnrouted() && !routing.mandatory()) {
-            queues.exchanges().traffic().countDropped(refusal == null ? 0 : batch.count());
+            if (refusal != null) {
+                queues.exchanges().countDropped(routing.exchange(), batch.count());
+            }
             outcomes.confirm(batch.count());
             return;
         }
@@ -164,7 +168,7 @@ final class RoutingCommands {
             BiConsumer<Queue, List<NewRun>> planned,
             Consumer<ShardEvent> returned) {
         RoutingBudget budget = new RoutingBudget(context, true);
-        int droppedCount = 0;
+        Map<String, Integer> droppedCounts = new TreeMap<>();
         RoutedMessages messages = new RoutedMessages(context, queues, scanner, command.entry(), budget);
         RoutingRefusal refusal = null;
         int done = 0;
@@ -179,7 +183,7 @@ final class RoutingCommands {
                     returned.accept(
                             new ShardEvent.Returned(command.sender(), publish.firstSequence(), done, batch.count()));
                 } else if (batch.isUnrouted()) {
-                    droppedCount += batch.count();
+                    droppedCounts.merge(routing.exchange(), batch.count(), Integer::sum);
                 }
                 done += batch.count();
             }
@@ -191,7 +195,7 @@ final class RoutingCommands {
             outcomes.reject(1, refusal.code(), refusal.message());
         } else {
             messages.countTraffic();
-            queues.exchanges().traffic().countDropped(droppedCount);
+            droppedCounts.forEach(queues.exchanges()::countDropped);
         }
         return refusal == null;
     }

@@ -86,7 +86,11 @@ public final class DroppedMessages {
     void unrouted(ShardMachine machine, long tenantId, long groupId, long count) {
         String group = address(machine, groupId, 0);
         stats.tenant(tenantId).dropped(DropReason.UNROUTED, count);
-        String text = "An exchange of queue group " + group + " has no queue for some of its messages. Check the"
+        String exchange = machine.groups().unroutedExchange(groupId);
+        String shown = exchange.isEmpty()
+                ? "The default exchange"
+                : "Exchange " + CONTROLS.matcher(exchange).replaceAll(" ");
+        String text = shown + " of queue group " + group + " has no queue for some of its messages. Check the"
                 + " bindings and the routing keys, or publish with mandatory.";
         tell(Kind.MESSAGES_DROPPED, tenantId, group, text, count);
     }
@@ -137,7 +141,12 @@ public final class DroppedMessages {
             long dropped = since.dropped(reason);
             if (dropped > 0) {
                 tenant.dropped(reason, dropped);
-                tell(Kind.MESSAGES_DROPPED, tenantId, queue, why(reason, queue), dropped);
+                String text =
+                        reason == DropReason.UNROUTED && machine.queues().onlyDeadLettersLackRoutes(groupId, queueId)
+                                ? "Messages that left " + queue + " for an exchange reached no queue. Check that its"
+                                        + " dead-letter exchange exists, and routes their keys to another queue."
+                                : why(reason, queue);
+                tell(Kind.MESSAGES_DROPPED, tenantId, queue, text, dropped);
             }
         }
         if (since.deadLettersRefused() > 0) {
