@@ -80,7 +80,9 @@ function list(place, query) {
       .map((row) => ({ ...row, activity: activityOf(row) }))
       .filter((row) => !activity || row.activity === activity)
       .sort(BY_LAG);
-    const empty = rows.length === 0 ? "There is no Kafka consumer group here." : "No consumer group matches.";
+    const empty = rows.length === 0
+      ? "There is no Kafka consumer group here."
+      : "No consumer group matches. A topic matches only the groups that have committed an offset for it.";
     const ranking = { view: `${path}?${query}`, id: (/** @type {Record<string, any>} */ row) => row.id };
     return html`${rankedTable(ranking, columns, found.slice(0, MAX_ROWS), empty)} ${omitted(found.length)}`;
   };
@@ -134,8 +136,12 @@ function assignment({ assigned = [], revoking = [], pending = [] }) {
     : html`<ul class="plain">${lines(assigned, "")} ${lines(revoking, "revoking")} ${lines(pending, "pending")}</ul>`;
 }
 
-/** Lists the partitions that have a committed offset or a member. @param {Place} place @param {Group} group */
-function partitions(place, { topics, memberDetails = [] }) {
+/**
+ * Lists the partitions that have a committed offset or a member, the largest lag first.
+ * @param {Place} place
+ * @param {Group} group
+ */
+function partitions(place, { id, topics, memberDetails = [] }) {
   const queues = new Map(topics.map(({ topic, queue }) => [topic, queue]));
   /** @type {Map<string, PartitionRow>} */
   const rows = new Map(topics.flatMap(({ topic, partitions: committed }) =>
@@ -156,8 +162,11 @@ function partitions(place, { topics, memberDetails = [] }) {
     ...FIGURES,
     ["Member", ({ owner }) => (owner ? nameOf(owner) : "–"), "text"],
   ];
-  const sorted = [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
-  return ui.table(columns, sorted, "This consumer group has committed no offset.");
+  const sorted = [...rows.values()]
+    .sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0) || a.topic.localeCompare(b.topic) || a.partition - b.partition);
+  const key = (/** @type {Record<string, any>} */ row) => `${row.topic}:${row.partition}`;
+  const ranking = { view: withQuery(place.path, { id }), id: key };
+  return rankedTable(ranking, columns, sorted, "This consumer group has committed no offset.");
 }
 
 /**

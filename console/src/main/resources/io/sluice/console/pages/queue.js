@@ -3,7 +3,7 @@
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
 import { all, call, isOperator, mayWith } from "../api.js";
-import { bytes, count, duration } from "../format.js";
+import { bytes, count, duration, several } from "../format.js";
 import { reload, use } from "../store.js";
 import * as ui from "../ui.js";
 import { queueBindings } from "./exchanges.js";
@@ -11,7 +11,7 @@ import { messages } from "./messages.js";
 import { partitionFinding, partitions } from "./partitions.js";
 import { queueCharts } from "./queue-charts.js";
 import { settings } from "./queue-settings.js";
-import { retains } from "./queues.js";
+import { consumerGroupsLink, mayHaveUncountedReaders, MS_PER_QUEUE, retains } from "./queues.js";
 import { askFirst, queueForm } from "./redeploy.js";
 import { subscriptions } from "./subscriptions.js";
 import { trace } from "./trace.js";
@@ -22,6 +22,9 @@ import { showPairs } from "./fields.js";
 
 const EVERY_MS = 1_000;
 const LOCAL_EVERY_MS = 3_000;
+const ACTIVITY_EVERY_MS = 3_000;
+/** A queue whose oldest message has this age is stuck. */
+const STUCK_AGE_MS = 60_000;
 
 /**
  * @param {import("./queues.js").Tenant} data
@@ -48,17 +51,47 @@ export function queuePage(data, group, name, query) {
       ${queue.paused ? html`<strong class="warn">paused</strong>` : nothing}
       ${mayWith("manage", address) ? actions(tenant, `${group}/${queue.alias || name}`, path, queue) : nothing}
     </div>
-    ${derivedName(address, queue)} ${ui.trouble(path)}
+    ${stuckFinding(listedRow(tenant, address))} ${derivedName(address, queue)} ${ui.trouble(path)}
     ${entry.problem ? html`<p class="problem" role="alert">${entry.problem.message}</p>` : nothing}
     ${queue.growing
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
-    ${partitionFinding(queue)} ${figures(queue, heldReaders(tenant, group, queue))} ${queueCharts(path, queue)}
+    ${partitionFinding(queue)} ${figures(tenant, address, queue, heldReaders(tenant, group, queue))}
+    ${queueCharts(path, queue)}
     ${partitions(queue, retains(queue), mayLook(address) ? here : "")}
     ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}
     ${queueBindings(tenant, address, query)} ${subscriptions(tenant, group, queue)}
     ${mayLook(address) ? html`${messages(data, group, name, query, queue)} ${trace(path, entry)}` : nothing}`);
+}
+
+/** Only the rows of lists have the field `activity`. @param {string} tenant @param {string} address */
+function listedRow(tenant, address) {
+  const path = `tenants/${tenant}/queues?local=false&find=${address}`;
+  const everyMs = (/** @type {Queue[]} */ rows = []) => Math.max(ACTIVITY_EVERY_MS, MS_PER_QUEUE * rows.length);
+  const found = use(path, everyMs, () => all(path, "queues"));
+  return found.data?.find((/** @type {Queue} */ one) => one.queue === address);
+}
+
+/** @param {Queue | undefined} row of a list of queues */
+function stuckFinding(row) {
+  if (row?.activity !== "stuck") return nothing;
+  return html`<section class="finding bad"><strong>This queue is stuck.</strong> ${stuckReasons(row)}</section>`;
+}
+
+/** The statistics are sums, so they can hide the subscription or partition that is stuck. @param {Queue} row */
+function stuckReasons(row) {
+  const { stopped, form, unacked, outPerSecond, oldestWaitingMs } = row;
+  if (stopped) return "Its queue group has stopped after an error. See History.";
+  const reasons = [
+    row.consumers === 0 && !unacked && "Messages wait without a consumer.",
+    oldestWaitingMs >= STUCK_AGE_MS && `Its oldest message has waited for ${duration(oldestWaitingMs)}.`,
+    unacked > 0 && (outPerSecond ? "Check whether a consumer hangs."
+      : `It has ${several(unacked, "unacked message")} and no message leaves, so a consumer may hang.`),
+    form !== "work" && "Check its subscriptions below.",
+    row.partitions > 1 && "Check its partitions below.",
+  ];
+  return reasons.filter(Boolean).join(" ");
 }
 
 /** @param {string} address */
@@ -90,10 +123,10 @@ function localPage(data, row, query, traced) {
           <button @click=${remove(tenant, givenAddress(row), path)}>Delete queue…</button></span>`
         : nothing}
     </div>
-    ${derivedName(row.queue, row)} ${ui.trouble(path)}
+    ${stuckFinding(row)} ${derivedName(row.queue, row)} ${ui.trouble(path)}
     <p class="faint">A client created this temporary queue, and chose its options.
       <a href="#tenant/${tenant}/sessions?group=${group}">Sessions</a> shows when it is deleted.</p>
-    ${figures(row)} ${queueCharts(`tenants/${tenant}/groups/${group}/queues/${name}`, row)}
+    ${figures(tenant, row.queue, row)} ${queueCharts(`tenants/${tenant}/groups/${group}/queues/${name}`, row)}
     ${row.consumers > 0 ? consumers(tenant, row.queue) : nothing} ${queueBindings(tenant, row.queue, query)}
     ${mayLook(row.queue) ? html`${messages(data, group, name, query, row)} ${traced}` : nothing}`;
 }
@@ -133,8 +166,14 @@ const heldReaders = (tenant, group, queue) =>
     ? [["Readers wait for", html`<a href="#tenant/${tenant}/transactions?group=${group}">a transaction</a>`]]
     : []);
 
-/** @param {Queue} queue @param {unknown[][]} more further labels with their values */
-function figures(queue, more = []) {
+/**
+ * @param {string} tenant
+ * @param {string} address
+ * @param {Queue} queue
+ * @param {unknown[][]} more further labels with their values
+ */
+function figures(tenant, address, queue, more = []) {
+  const uncounted = mayHaveUncountedReaders(tenant, queue);
   const rare = {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
@@ -145,10 +184,10 @@ function figures(queue, more = []) {
     ["Waiting", count(queue.waiting)],
     ...(retains(queue) ? [["Retained", count(queue.depth)]] : []),
     ["In", `${count(queue.inPerSecond)}/s`],
-    ["Out", `${count(queue.outPerSecond)}/s`],
+    ["Out", uncounted && !queue.outPerSecond ? "–" : `${count(queue.outPerSecond)}/s`],
     ["Oldest", queue.oldestWaitingMs ? duration(queue.oldestWaitingMs) : "–"],
     ["Unacked", count(queue.unacked)],
-    ["Consumers", count(queue.consumers)],
+    ["Consumers", uncounted ? consumerGroupsLink(tenant, address, queue) : count(queue.consumers)],
     ["Stored", bytes(queue.bytes)],
     ...Object.entries(rare).filter(([, value]) => value > 0).map(([text, value]) => [text, count(value)]),
     ...more,

@@ -2,7 +2,7 @@
 
 // @ts-expect-error The node serves this module from a library.
 import { html, nothing } from "../lit-html.js";
-import { all, call, mayManageAny, mayWith, Problem } from "../api.js";
+import { all, call, mayManageAny, mayWith, Problem, withQuery } from "../api.js";
 import { bytes, count, duration } from "../format.js";
 import {
   activityCell, byActivity, chosenActivity, filters, isDrawn, MAX_ROWS, omitted, rankedTable,
@@ -19,7 +19,7 @@ import { deletedQueues } from "./deleted-queues.js";
 /** @typedef {{tenant: string, groups: {name: string, storage: string, queues: Row[]}[]}} Tenant */
 
 /** Each queue that is loaded counts as an operation of its tenant. This allows about 100 of them a second. */
-const MS_PER_QUEUE = 10;
+export const MS_PER_QUEUE = 10;
 /** A search of all tenants reads the statistics of each queue that it compares. This allows 1,000 a second. */
 const MS_PER_COMPARED_QUEUE = 1;
 const TRAFFIC_SECONDS = 60;
@@ -33,7 +33,7 @@ const FORMS = {
 /** @type {[string, string, (row: Row) => unknown, string][]} figure, heading, cell, class */
 const FIGURES = [
   ["inPerSecond", "In/s", (row) => count(row.inPerSecond), "wide"],
-  ["outPerSecond", "Out/s", (row) => count(row.outPerSecond), "wide"],
+  ["outPerSecond", "Out/s", (row) => (row.uncounted && !row.outPerSecond ? "–" : count(row.outPerSecond)), "wide"],
   ["waiting", "Waiting", (row) => html`${count(row.waiting)}
     ${row.growing ? html`<strong class="warn" title=${row.growing}>grows</strong>` : nothing}`, ""],
   ["oldestWaitingMs", "Oldest", (row) => (row.oldestWaitingMs ? duration(row.oldestWaitingMs) : "–"), "wide"],
@@ -46,6 +46,24 @@ const FIGURES = [
 /** Whether the queue keeps messages that were consumed. @param {Row} queue */
 export const retains = ({ form }) => form === "stream" || form === "state";
 
+/**
+ * Kafka clients count neither as consumers nor in the outgoing rate, so a zero would mislead.
+ * @param {string} tenant any tenant, since all have the node's endpoints
+ * @param {Row} queue
+ */
+export function mayHaveUncountedReaders(tenant, queue) {
+  if (queue.form !== "stream" || queue.consumers !== 0) return false;
+  const { kafka, kafkas } = use(`tenants/${tenant}`, 10_000).data?.endpoints ?? {};
+  return Boolean(kafka || kafkas);
+}
+
+/** Links to the queue's consumer groups. @param {string} tenant @param {string} address @param {Row} queue */
+export function consumerGroupsLink(tenant, address, { alias }) {
+  const [group, name] = address.split("/");
+  return html`<a href="#${withQuery(`tenant/${tenant}/consumer-groups`, { group, find: alias || name })}"
+    title="Kafka clients are not counted here. Show the consumer groups.">see groups</a>`;
+}
+
 /** Clients that pull, as those of Amazon SQS, do not count as consumers. @param {Row} queue */
 const isUnattended = (queue) =>
   !retains(queue) && queue.depth > 0 && queue.consumers === 0 && !queue.unacked && !queue.outPerSecond;
@@ -54,6 +72,7 @@ const isUnattended = (queue) =>
 function consumers(queue) {
   if (queue.status !== "ready") return queue.status;
   if (queue.stopped) return html`<strong class="bad">stopped after an error, see History</strong>`;
+  if (queue.uncounted) return consumerGroupsLink(queue.tenant, queue.queue, queue);
   return isUnattended(queue) ? html`<strong class="warn">none</strong>` : count(queue.consumers);
 }
 
@@ -154,7 +173,9 @@ function sortable(page, query, rows, view) {
   const empty = wanted.find || wanted.activity
     ? `No ${wanted.activity ?? ""} queue ${wanted.find ? `matches “${wanted.find}”` : "was found"}.`
     : "There is no queue yet.";
-  return rankedTable({ view, id, left: withoutStatistics }, columns, rows, empty);
+  const [firstTenant] = rows.map(({ tenant }) => tenant).sort();
+  const shown = rows.map((row) => ({ ...row, uncounted: mayHaveUncountedReaders(firstTenant, row) }));
+  return rankedTable({ view, id, left: withoutStatistics }, columns, shown, empty);
 }
 
 /** @param {Tenant} data */

@@ -119,6 +119,47 @@ class RankedListsIT {
     }
 
     @Test
+    void thePageOfAStuckQueueSaysWhyUntilTheQueueIsNoLongerStuck() throws Exception {
+        shop.createQueue("z/unread");
+        publish("z", "unread", 2);
+        signInAsTenant();
+        browser.click("z/unread");
+        browser.seesFirst(".title + .finding", "This queue is stuck. Messages wait without a consumer.");
+        assertThat(browser.barriers()).isEmpty();
+        browser.fitsAPhone("stuck");
+
+        node.admin("PATCH", "/v1/tenants/" + shop.name() + "/groups/z/queues/unread", "{\"paused\": true}");
+        browser.seesFirst(".title + .figures > :first-child dd", "2");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void aKafkaTopicLeadsToItsConsumerGroupsWhosePartitionsAreSortedByLag() throws Exception {
+        shop.createQueue("kafka/orders", "{\"form\": \"stream\"}");
+        shop.createQueue("kafka/returns", "{\"form\": \"stream\"}");
+        publish("kafka", "orders", 5);
+        publish("kafka", "returns", 12);
+        KafkaCommit.send(node, shop, "audit", "orders", 0);
+        KafkaCommit.send(node, shop, "billing", "orders", 1);
+        KafkaCommit.send(node, shop, "billing", "returns", 1);
+        signInAsTenant();
+        browser.go("tenant/" + shop.name() + "/queues/kafka/returns");
+        browser.sees("see groups");
+        browser.fitsAPhone("topic");
+        browser.go("tenant/" + shop.name() + "/queues?find=returns");
+        browser.seesFirst(".ranked tbody td:nth-child(5)", "–");
+        browser.fitsAPhone("topics");
+
+        browser.click("see groups");
+        browser.seesFirst(NAMES, "billing");
+        assertThat(browser.texts(NAMES)).hasSize(1);
+        browser.click("billing");
+        browser.seesFirst(NAMES, "returns", "orders");
+        browser.fitsAPhone("lag");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
     void subscriptionsWithABacklogComeFirst() throws Exception {
         shop.createQueue("e/news", "{\"form\": \"topic\", \"subscriptions\": {\"a\": \"x\", \"z\": \"#\"}}");
         publish("e", "news", 1);
