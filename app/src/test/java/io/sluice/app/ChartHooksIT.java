@@ -46,8 +46,10 @@ class ChartHooksIT {
     void aRollbackMayRepairAPodButNotDropANode() throws Exception {
         program("curl", "[[ ${*: -1} == http://mq-[123].nodes:7615/readyz ]]");
 
-        assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "4", "0", "rollback")).contains("can begin");
-        assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "3", "0", "rollback")).contains("mq-3 is still a node");
+        assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "4", "0", "rollback"))
+                .contains("can begin");
+        assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "3", "0", "rollback"))
+                .contains("mq-3 is still a node");
     }
 
     @Test
@@ -56,9 +58,11 @@ class ChartHooksIT {
         variables.put("ADMIN_CHECKSUM", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
 
         variables.put("ADMIN_SECRET", "abc");
-        assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "1", "0", "rollback")).contains("can begin");
+        assertThat(run(0, "check-upgrade.sh", "mq", "nodes:7615", "1", "0", "rollback"))
+                .contains("can begin");
         variables.put("ADMIN_SECRET", "changed");
-        assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "1", "0", "rollback")).contains("mq-admin has changed");
+        assertThat(run(1, "check-upgrade.sh", "mq", "nodes:7615", "1", "0", "rollback"))
+                .contains("mq-admin has changed");
     }
 
     @Test

@@ -167,7 +167,8 @@ class ChartValuesTest {
     void aParentChartCanContainTheChartOnlyOnce() throws Exception {
         Path parent = dir.resolve("parent");
         copyChart(Files.createDirectories(parent.resolve("charts")).resolve("sluice"));
-        String once = "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n- {name: sluice, version: '*', alias: a}\n";
+        String once =
+                "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n- {name: sluice, version: '*', alias: a}\n";
 
         Files.writeString(parent.resolve("Chart.yaml"), once);
         assertThat(new Chart(parent, dir).render("{}")).containsOnlyOnce("kind: StatefulSet");

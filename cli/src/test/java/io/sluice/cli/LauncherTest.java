@@ -96,7 +96,9 @@ class LauncherTest {
                 + " JAVA_TOOL_OPTIONS='-Dc=d -javaagent:/jmx_prometheus_javaagent.jar=9:x.yaml'";
 
         assertThat(run(prints, options + " sh ./sluice up")).contains("jmxremote.port", "jmx_prometheus");
-        assertThat(run(prints, options + " sh ./sluice node status")).contains("-Da=b", "-Dc=d").doesNotContain("jmx");
+        assertThat(run(prints, options + " sh ./sluice node status"))
+                .contains("-Da=b", "-Dc=d")
+                .doesNotContain("jmx");
     }
 
     @Test
