@@ -5,6 +5,14 @@
 set -u
 name=$1 domain=$2 replicas=$3 patience=$4 change=$5
 
+# Helm leaves a rejected rollback pending, and begins no upgrade meanwhile.
+reject() {
+  if [[ $change == rollback ]]; then
+    echo "First end this rollback: kubectl delete secret -l owner=helm,status=pending-rollback,name=${RELEASE:-RELEASE}"
+  fi
+  exit 1
+}
+
 is_ready() {
   curl --silent --fail --noproxy '*' --max-time 3 --output /dev/null "http://$name-$1.$domain/readyz"
 }
@@ -16,7 +24,7 @@ check_surplus_pods() {
     is_ready "$pod" || continue
     echo "Nothing was changed: replicas is $replicas, but $name-$pod is still a node of the cluster."
     echo "Run 'kubectl exec $name-0 -- sluice node remove $name-$pod --yes', and wait until that node has exited."
-    exit 1
+    reject
   done
 }
 
@@ -25,7 +33,7 @@ check_secret() {
   [[ -n $2 && $(printf %s "$2" | sha256sum) != "$3 "* ]] || return 0
   echo "Nothing was changed: the secret $name-$1 has changed since that revision, and would get its former value."
   echo "Upgrade with the values of that revision instead. To get the former secret back, add --no-hooks."
-  exit 1
+  reject
 }
 
 # Kubernetes replaces the pods from the last to the first, and waits for each. So only a pod that is down before a ready

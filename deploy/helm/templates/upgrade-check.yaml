@@ -26,11 +26,11 @@ spec:
         - {{ int .Values.replicas | quote }}
         - "60"
         - {{ $change }}
-      {{- $secrets := ternary (include "sluice.generatedSecrets" . | fromYaml) dict (eq $change "rollback") }}
-      {{- with $secrets }}
-      # A rollback would write this revision's values into the generated secrets.
+      {{- if eq $change "rollback" }}
       env:
-        {{- range $role, $secret := . }}
+        - {name: RELEASE, value: {{ .Release.Name | quote }}}
+        # A rollback would write this revision's values into the generated secrets.
+        {{- range $role, $secret := include "sluice.generatedSecrets" . | fromYaml }}
         - {name: {{ upper $role }}_CHECKSUM, value: {{ b64dec $secret.value | sha256sum | quote }}}
         - name: {{ upper $role }}_SECRET
           valueFrom:

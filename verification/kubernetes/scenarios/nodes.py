@@ -20,6 +20,7 @@ def add_and_remove(release: Release) -> Verdict:
         release.assert_rejected("sluice-3 is still a node of the cluster")
         rollback = release.helm("rollback", "sluice", str(revision), check=False)
         assert rollback.returncode != 0 and len(release.ready_pods()) == 4, rollback
+        guide.follow("Upgrade", block=1)
         guide.follow("Remove a node")
         assert _members(release) == sorted(release.pods()) == ["sluice-0", "sluice-1", "sluice-2"]
         return traffic.finish().check(MAX_GAP_SECONDS)

@@ -75,6 +75,7 @@ def rollback(release: Release) -> str:
     result = release.helm("rollback", "sluice", revision, "--force-conflicts", check=False)
     assert result.returncode != 0 and "sluice-admin has changed" in result.stdout + result.stderr, result
     assert release.get("secret", "sluice-admin")["data"] != former
+    Guide(release).follow("Upgrade", block=1)
     release.deploy()
     return "the changed token has stayed"
 

@@ -118,7 +118,7 @@ public final class ApplyCommand implements Runnable {
         admin.say(count == 0 ? "nothing to change" : (dryRun ? "changes to make: " : "changes made: ") + count);
     }
 
-    /** Without {@code --safe}, a dry run only warns. */
+    /** A dry run only warns, because pipelines may give {@code --force} only to the real run. */
     private void refuseUnforced(List<Step> steps) {
         List<String> causes = steps.stream()
                 .filter(step -> step.preview().path("needsForce").asBoolean())
@@ -130,11 +130,9 @@ public final class ApplyCommand implements Runnable {
         String more = causes.size() > MAX_NAMED ? "; and " + (causes.size() - MAX_NAMED) + " more" : "";
         String text = Printer.plain("the changes need --force ("
                 + String.join("; ", causes.stream().limit(MAX_NAMED).toList()) + more + ")");
-        if (dryRun && !safe) {
+        if (dryRun) {
             admin.say("warning: " + text);
             return;
-        } else if (dryRun) {
-            steps.forEach(step -> print(step, AdminApi.JSON.missingNode()));
         }
         throw new CliException(text + ": correct the files, or if you intend that, add --force (nothing was changed)");
     }

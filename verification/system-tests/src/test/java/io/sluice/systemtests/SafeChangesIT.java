@@ -225,7 +225,7 @@ class SafeChangesIT {
     }
 
     @Test
-    void aSafeDryRunFailsForAChangeThatNeedsForce(Tenant tenant) throws Exception {
+    void aDryRunWarnsOfAChangeThatNeedsForce(Tenant tenant) throws Exception {
         String file = "tenant: " + tenant.name()
                 + "\ngroups: [{name: g, queues: [{name: t, form: stream, compact: true, partitions: %d}]}]";
         cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
@@ -233,7 +233,7 @@ class SafeChangesIT {
         publish(tenant, "t");
         String cause = "the changes need --force (" + tenant.name() + ": g/t: ";
         assertThat(apply(0, file.formatted(5), "--dry-run")).contains("warning: " + cause);
-        assertThat(apply(1, file.formatted(5), "--safe --dry-run")).contains(cause);
+        assertThat(apply(0, file.formatted(5), "--safe --dry-run")).contains("warning: " + cause);
         assertThat(apply(1, file.formatted(5), "--safe"))
                 .contains(cause, "their order breaks")
                 .doesNotContain("local queue");

@@ -1,14 +1,11 @@
 package io.sluice.queuegroups.machine.group;
 
-import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.PolicyTarget;
-import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
-import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueStats;
@@ -234,8 +231,7 @@ public final class QueueSurveyor {
             expiring = current.isDelayQueue() || current.isState()
                     ? 0
                     : Math.min(storedCount, expiringAfterUndelete(queue, next.ttl()));
-        } else if (QueueSurvey.shortensLife(current.options(), next.options())
-                && !keepsForwarding(Forwarding.EXPIRED, queue, next)) {
+        } else if (QueueSurvey.shortensLife(current.options(), next.options())) {
             // The TTL of a forwarded or merged message starts when the message arrives.
             expiring = Math.min(storedCount, expiring(queue, next.ttl()))
                     + (next.ttl().ms() <= QueueSurvey.SOON_MS ? arriving.messages() + waitingToMerge(current) : 0);
@@ -249,26 +245,12 @@ public final class QueueSurveyor {
         long whenDue = overflowsAfterDelays.dropped(queue, next, incoming)
                 - overflowsAfterDelays.dropped(queue, current, incomingAnyway);
         return new QueueSurvey.Excess(
-                !undeletes && keepsForwarding(Forwarding.OVERFLOW, queue, next) ? 0 : Math.max(atOnce, whenDue),
+                Math.max(atOnce, whenDue),
                 expiring,
                 next.ttl().ms(),
                 decodeCostLeft >= 0 && whenDue <= Math.max(atOnce, expiring),
                 queue.stats().consumers() == 0 && (formerIdleMs == 0 || idleMs < formerIdleMs) ? idleMs : 0,
                 next.hasDeadLetterExchange());
-    }
-
-    /** Returns whether the messages of a retry queue would only take their usual route sooner, which is no loss. */
-    private boolean keepsForwarding(Forwarding way, Queue queue, QueueDefinition next) {
-        QueueOptions options = queue.definition().options();
-        String exchange = options.get(QueueOption.DEAD_LETTER_EXCHANGE);
-        String key = options.get(QueueOption.DEAD_LETTER_KEY);
-        return way.isSetIn(next.options())
-                && exchange.equals(next.options().get(QueueOption.DEAD_LETTER_EXCHANGE))
-                && key.equals(next.options().get(QueueOption.DEAD_LETTER_KEY))
-                && (exchange.equals(ExchangeSpec.DEFAULT_NAME)
-                        ? queues.findByName(key) != null
-                        : queues.exchanges().hasBindings(exchange))
-                && way.isPurposeOf(options, queue.stats());
     }
 
     /** Returns the number of messages that merges will still move into the queue. */
