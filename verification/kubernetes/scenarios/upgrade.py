@@ -1,6 +1,7 @@
 """Upgrades, also while something is broken."""
 
 import json
+import secrets
 import time
 
 from testbed.guide import Guide
@@ -71,7 +72,8 @@ def rollback(release: Release) -> str:
     revision = str(json.loads(release.helm("status", "sluice", "--output=json").stdout)["version"])
     release.helm("rollback", "sluice", revision, "--wait")
     former = release.get("secret", "sluice-admin")["data"]
-    release.kubectl("patch", "secret", "sluice-admin", "--patch", json.dumps({"stringData": {"token": "n" * 32}}))
+    patch = {"stringData": {"token": secrets.token_hex(16)}}
+    release.kubectl("patch", "secret", "sluice-admin", "--patch", json.dumps(patch))
     result = release.helm("rollback", "sluice", revision, "--force-conflicts", check=False)
     assert result.returncode != 0 and "sluice-admin has changed" in result.stdout + result.stderr, result
     assert release.get("secret", "sluice-admin")["data"] != former
