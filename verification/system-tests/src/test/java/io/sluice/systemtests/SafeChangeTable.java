@@ -143,6 +143,11 @@ final class SafeChangeTable {
                         "shop\nplan: gold",
                         "shop\nplan: tiny"),
                 harmful(rate + "/queue:amqp/backlog", "rate reached", rule("queue:amqp/backlog", "value: 1")),
+                harmful(
+                        "limit:shop/publish.bytesPerSecond/key:test",
+                        "lacks its unit",
+                        RULES,
+                        "limitRules: [{scope: 'key:test', limit: publish.bytesPerSecond, value: 5}]"),
                 harmful(rate + "/group:amqp", "rate reached", rule("group:amqp", "value: 2")),
                 harmful(
                         "limit:shop/deliver.messagesPerSecond/queue:amqp/log",
@@ -192,6 +197,23 @@ final class SafeChangeTable {
                         "",
                         "^mail$",
                         "^(mail|job)$"));
+    }
+
+    private static String[] deadLetters(String exchange, String key) {
+        return option("ledger", "deadLetterExchange: " + exchange + ", deadLetterKey: " + key);
+    }
+
+    private static List<Change> deadLetterKeys() {
+        String ledger = "queue:shop/amqp/ledger";
+        String[] toTopic = {"bindings:\n", "bindings:\n      - {source: amq.topic, destination: dead, key: 'a.*'}\n"};
+        return List.of(
+                harmful(ledger, "for the key order.payd", deadLetters("amq.direct", "order.payd")),
+                harmful(ledger, "for the key b.c", both(deadLetters("amq.topic", "b.c"), toTopic)),
+                harmless("deadLetterKey", deadLetters("amq.direct", "order.paid")),
+                harmless("deadLetterKey", both(deadLetters("amq.topic", "a.c"), toTopic)),
+                harmless("deadLetterKey", deadLetters("dlx", "any")),
+                // The alternate exchange takes this key.
+                harmless("deadLetterKey", deadLetters("events", "unbound")));
     }
 
     private static List<Change> harmlessChanges() {
@@ -263,6 +285,8 @@ final class SafeChangeTable {
                         "only when they expire",
                         "      - {name: delay, pattern: ^pause$, definition: {message-ttl: 600000}}\n",
                         ""),
+                harmful(queue + "wait", "sends 100 of 100 messages", "ttlMs: 10m", "ttlMs: 5s"),
+                harmful(queue + "spill", "sends 30 of 60 messages", "maxMessages: 60", "maxMessages: 30"),
                 harmful(queue + "spill", "only when they overflow", "maxMessages: 60, ", ""),
                 harmful("subscription:shop/amqp/news/billing", "100 unread", "billing: '#'", "billing: 'order.#'"),
                 harmful(queue + "fifo", "from true to false", "sqs.ContentBasedDeduplication: 'true', ", ""),
@@ -274,10 +298,10 @@ final class SafeChangeTable {
         return List.of(
                 harmless("ttlMs", "{name: dead}", "{name: dead, ttlMs: 7d}"),
                 harmless("maxMessages", option("parked", "maxMessages: 10000")),
-                harmless("ttlMs", "ttlMs: 10m", "ttlMs: 5s"),
+                harmless("ttlMs", "ttlMs: 10m", "ttlMs: 5m"),
                 harmless("policy amqp/delay", "message-ttl: 600000", "message-ttl: 5000"),
                 harmless("policy amqp/delay", "message-ttl: 600000", "message-ttl: 630000"),
-                harmless("maxMessages", "maxMessages: 60", "maxMessages: 30"),
+                harmless("maxMessages", "maxMessages: 60", "maxMessages: 90"),
                 harmless("VisibilityTimeout", "'300'", "'600'"),
                 harmless("largest message is not recorded", "'1100000'", "'500000'"),
                 harmless("not provably wider", "'none.#'", "none.x"),
@@ -290,6 +314,7 @@ final class SafeChangeTable {
                         harmfulLimits(),
                         harmfulOptions(),
                         harmfulToRoles(),
+                        deadLetterKeys(),
                         harmlessChanges(),
                         harmlessMoves(),
                         harmlessToRoles())

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,7 +59,7 @@ class SafeChangesIT {
         return factory.newConnection();
     }
 
-    /** Leaves {@code orders} empty, and {@code jobs} with two consumers that ack nothing. */
+    /** Leaves {@code orders} and {@code pause} empty, and {@code jobs} with two consumers that ack nothing. */
     private void use(Tenant shop, SluiceClient client, Channel channel) throws Exception {
         for (String address : List.of(
                 "cache/hits",
@@ -82,6 +83,7 @@ class SafeChangesIT {
                         .forEach(CompletableFuture::join);
             }
         }
+        channel.queuePurge("pause");
         channel.basicConsume("orders", true, (tag, message) -> {}, tag -> {});
         channel.basicConsume("jobs", (tag, message) -> {}, tag -> {});
         channel.basicConsume("jobs", (tag, message) -> {}, tag -> {});
@@ -178,6 +180,10 @@ class SafeChangesIT {
             String policy = "{name: short, pattern: ^replies$, definition: {message-ttl: 60}}";
             assertThat(apply(1, file.formatted("", "", policy), "--safe"))
                     .contains("after only 60 ms", "--allow policy:" + tenant.name() + "/amqp/short");
+            String expiry = "{name: idle, pattern: ^replies$, definition: {expires: %d}}";
+            assertThat(apply(1, file.formatted("", "", expiry.formatted(2)), "--safe"))
+                    .contains("expires from none to 2 ms can drop stored messages", "after only 2 ms");
+            apply(0, file.formatted("", "", expiry.formatted(60_000)), "--safe");
         }
     }
 

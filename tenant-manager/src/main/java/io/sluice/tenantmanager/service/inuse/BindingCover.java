@@ -52,6 +52,14 @@ final class BindingCover {
                 && matchedBy(source.routesAs(), binding).stream().allMatch(messages -> reaches(messages, binding));
     }
 
+    /** Returns false only if the binding's exchange routes by key, and the binding does not match this key. */
+    boolean mayMatch(BindingSpec binding, String key) {
+        ExchangeSpec source = exchanges.get(binding.source());
+        return source == null
+                || source.routesAs() != ExchangeType.DIRECT && source.routesAs() != ExchangeType.TOPIC
+                || takesAll(source.routesAs(), binding, new Messages(key, false, Map.of()));
+    }
+
     private static List<Messages> matchedBy(ExchangeType type, BindingSpec binding) {
         if (type == ExchangeType.DIRECT || type == ExchangeType.TOPIC) {
             boolean isPattern = type == ExchangeType.TOPIC

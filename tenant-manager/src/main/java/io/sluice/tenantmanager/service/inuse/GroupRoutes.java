@@ -68,6 +68,12 @@ final class GroupRoutes {
             }
             return names;
         }
+
+        Set<String> leadingToQueues() {
+            List<String> bound = new ArrayList<>(List.of(ExchangeSpec.DEFAULT_NAME));
+            intoQueue.values().forEach(bound::addAll);
+            return upstreamOf(bound);
+        }
     }
 
     GroupRoutes(ShardUseSearch uses, GroupRecord group, List<RoutingChange> changes) {
@@ -91,13 +97,23 @@ final class GroupRoutes {
     /** Returns whether bindings or alternate exchanges lead from the exchange to a queue, for any routing key. */
     synchronized Future<Boolean> leadsToQueue(String exchange) {
         if (leading == null) {
-            leading = onWorker(routes -> {
-                List<String> bound = new ArrayList<>(List.of(ExchangeSpec.DEFAULT_NAME));
-                routes.intoQueue.values().forEach(bound::addAll);
-                return routes.upstreamOf(bound);
-            });
+            leading = onWorker(Graph::leadingToQueues);
         }
         return leading.map(names -> names.contains(exchange));
+    }
+
+    /** Returns whether such a route exists for this routing key. It reads the group's policies for each call. */
+    Future<Boolean> leadsToQueue(String exchange, String key) {
+        return all().compose(found -> HomePolicies.read(uses.shards(), group, policies -> policies)
+                .compose(policies -> uses.control().runOnWorker(() -> {
+                    BindingCover cover = new BindingCover(exchanges(found), List.of());
+                    List<RoutingChange> matching = found.stream()
+                            .filter(each ->
+                                    !(each instanceof RoutingChange.Bind bind) || cover.mayMatch(bind.binding(), key))
+                            .toList();
+                    return Future.succeededFuture(
+                            graphOf(matching, policies).leadingToQueues().contains(exchange));
+                })));
     }
 
     /**

@@ -103,6 +103,7 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         TIMESTAMPS("timestamps"),
         BROKER("broker config"),
         RETRIES("retries"),
+        RETRY_DELAY("retry delay"),
         DELAY("delay"),
         CONSUMERS("consumers"),
         MARKERS("markers"),

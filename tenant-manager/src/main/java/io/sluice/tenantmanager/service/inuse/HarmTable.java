@@ -99,12 +99,8 @@ final class HarmTable {
                     rules(Scope.QUEUE, "defaultSubscription", Direction.REPLACED, Harm.REROUTES, Check.IN_USE),
                     rules(Scope.QUEUE, "paused", Direction.ON, Harm.DELAYS, Check.IN_USE),
                     rules(Scope.QUEUE, "delayMs", Direction.HIGHER, Harm.DELAYS, Check.DELAY),
-                    rules(
-                            Scope.QUEUE,
-                            "redeliveryDelayMs maxRedeliveryDelayMs",
-                            Direction.HIGHER,
-                            Harm.DELAYS,
-                            Check.WARNING),
+                    rules(Scope.QUEUE, "redeliveryDelayMs", Direction.HIGHER, Harm.DELAYS, Check.RETRY_DELAY),
+                    rules(Scope.QUEUE, "maxRedeliveryDelayMs", Direction.HIGHER, Harm.DELAYS, Check.WARNING),
                     rules(Scope.QUEUE, "suspectRule", Direction.ANY, Harm.DELAYS, Check.WARNING),
                     rules(Scope.QUEUE, "consumerMode", Direction.ANY, Harm.ORDER, Check.CONSUMERS),
                     rules(Scope.QUEUE, "orderByKey stickyKeys priority", Direction.OFF, Harm.ORDER, Check.IN_USE),
@@ -211,7 +207,7 @@ final class HarmTable {
                             Direction.TIGHTER,
                             Harm.FAILS,
                             Check.EFFECT),
-                    rules(Scope.POLICY_KEY, "expires", Direction.TIGHTER, Harm.DROPS_LATER, Check.EXPIRY),
+                    rules(Scope.POLICY_KEY, "expires", Direction.TIGHTER, Harm.DROPS, Check.EXPIRY),
                     rules(Scope.POLICY_KEY, "alternate-exchange", Direction.REPLACED, Harm.REROUTES, Check.ROUTE),
                     rules(
                             Scope.POLICY_KEY,

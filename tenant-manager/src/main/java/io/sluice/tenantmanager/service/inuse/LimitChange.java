@@ -21,6 +21,9 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
     /** Opening a producer or consumer counts as this many operations. */
     private static final int OPERATIONS_TO_OPEN = 2;
 
+    /** A lower byte rate was probably meant in a larger unit. */
+    private static final long MIN_BYTES_PER_SECOND = 1_024;
+
     private record Slot(String scope, LimitName limit) {}
 
     /**
@@ -69,6 +72,17 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
 
     boolean countsBytes() {
         return limit == LimitName.PUBLISH_BYTES || limit == LimitName.DELIVER_BYTES;
+    }
+
+    boolean lacksUnit() {
+        return countsBytes() && after.value() < MIN_BYTES_PER_SECOND;
+    }
+
+    /** Judges the value alone, for a scope that is in use. */
+    Judgement judgeUnit() {
+        return lacksUnit()
+                ? Judgement.harmful("a rate below 1 KiB/s probably lacks its unit, and its scope is in use")
+                : Judgement.HARMLESS;
     }
 
     HarmRule rule() {

@@ -174,10 +174,11 @@ record LimitHarms(
 
     private Future<Judgement> judge(TenantRecord tenant, LimitChange change) {
         Peak peak = samples.peak(tenant.name());
-        Judgement whole = change.judge(peak, current(tenant, change.limit()));
+        Judgement whole = change.judge(peak, current(tenant, change.limit()))
+                .or(change.isOfTenant() && peak.isActive() ? change.judgeUnit() : Judgement.HARMLESS);
         boolean isShort = peak.misses(tenant.createdMs(), QueueLoad.MIN_RECORD_MS);
         if (!change.isOfTenant()) {
-            return whole.level() == Judgement.Level.HARMLESS && !isShort
+            return whole.level() == Judgement.Level.HARMLESS && !isShort && !change.lacksUnit()
                     ? Future.succeededFuture(whole)
                     : ofRule(tenant, change, peak, isShort);
         } else if (whole.level() == Judgement.Level.HARMFUL
@@ -261,6 +262,7 @@ record LimitHarms(
                         ? Future.succeededFuture(Judgement.HARMLESS)
                         : temporaryQueues(home)
                                 .compose(temporary -> ofParts(change, peak, ready, temporary))
+                                .map(rate -> rate.or(change.judgeUnit()))
                                 .map(rate -> isShort ? rate.or(unrecorded(found, peak)) : rate));
     }
 
@@ -329,7 +331,8 @@ record LimitHarms(
                     ? change.judgeRate(peak, 1, "the API key's")
                     : Judgement.warning("rates are not recorded by API key, and the tenant's rate reached "
                             + peak.of(change.limit()) + "/s; try the rule with observe first");
-            return isShort ? rate.or(Judgement.unknown("the API key is in use, and " + recorded(peak))) : rate;
+            return (isShort ? rate.or(Judgement.unknown("the API key is in use, and " + recorded(peak))) : rate)
+                    .or(change.judgeUnit());
         });
     }
 }

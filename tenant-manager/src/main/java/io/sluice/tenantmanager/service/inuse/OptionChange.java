@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * queue's use. It has no side effects.
  */
 record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, QueueOptions after) {
-    private static final long MINUTE_MS = 60_000;
+    static final long MINUTE_MS = 60_000;
 
     /** A shorter TTL gets a warning, since an outage of the consumers may last that long. */
     private static final long SAFE_TTL_MS = 86_400_000;
@@ -84,9 +84,16 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                         .toList();
     }
 
-    /** An option that forwards messages can also do harm in the direction that its rule in the table leaves out. */
+    /**
+     * An option that forwards messages can also do harm in the direction that its rule in the table leaves out. So can
+     * ordering, since only one consumer at a time gets the messages of a key.
+     */
     private static HarmRule ruleOf(QueueOption<?> option, QueueOptions before, QueueOptions after) {
         HarmRule rule = HarmTable.of(Scope.QUEUE, option.label());
+        if (option == QueueOption.ORDER_BY_KEY && after.get(QueueOption.ORDER_BY_KEY)) {
+            return new HarmRule(
+                    Scope.QUEUE, rule.name(), HarmRule.Direction.ON, HarmRule.Harm.DELAYS, HarmRule.Check.WARNING);
+        }
         Forwarding way = wayOf(option);
         return way != null && way.isSetIn(before) && !rule.direction().covers(before.json(option), after.json(option))
                 ? new HarmRule(
@@ -119,7 +126,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             case IN_USE ->
                 rule.harm() != HarmRule.Harm.DUPLICATES
                         || !before.get(QueueOption.DEDUPE_HEADER).isEmpty();
-            case WARNING, ACK_TIME, RETRIES, DELAY, CONSUMERS, FORWARDING -> true;
+            case WARNING, ACK_TIME, RETRIES, RETRY_DELAY, DELAY, CONSUMERS, FORWARDING -> true;
         };
     }
 
@@ -180,7 +187,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         }
         Judgement inUse = Judgement.inUse(finding);
         return switch (rule.check()) {
-            case AGE -> age(use);
+            case AGE -> age(use).or(lostRetries(finding));
+            case RETRY_DELAY -> Judgement.warning(finding.what()).or(lostRetries(finding));
             case LENGTH -> length(use);
             case FORWARDING -> Judgement.HARMLESS;
             case ACK_TIME -> ackTime(after.get(QueueOption.ACK_TIMEOUT_MS), use.load);
@@ -193,6 +201,19 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             case WARNING -> Judgement.warning(finding.what());
             default -> inUse;
         };
+    }
+
+    private Judgement lostRetries(UseFinding finding) {
+        return expiresBeforeRetry(after) && !expiresBeforeRetry(before)
+                ? Judgement.harmful("a failed message would expire without a retry, since redeliveryDelayMs ("
+                        + after.get(QueueOption.REDELIVERY_DELAY_MS) + ") is not below ttlMs ("
+                        + after.get(QueueOption.TTL_MS) + "), and " + finding.what())
+                : Judgement.HARMLESS;
+    }
+
+    private static boolean expiresBeforeRetry(QueueOptions options) {
+        long ttlMs = options.get(QueueOption.TTL_MS);
+        return ttlMs > 0 && options.get(QueueOption.REDELIVERY_DELAY_MS) >= ttlMs;
     }
 
     private Judgement forwardsLater(Forwarding way) {
@@ -249,18 +270,33 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : found;
     }
 
-    /** A limit that stays has already met the queue's bursts, so only the backlog counts for its rules. */
+    /** A move of the limit into a policy also changes {@code bounds}, and is compared only with the backlog. */
+    private boolean dropsInsteadOfRejecting() {
+        return option == QueueOption.OVERFLOW
+                && before.get(QueueOption.OVERFLOW) == OverflowPolicy.REJECT
+                && after.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST
+                && before.get(QueueOption.BOUNDS).equals(after.get(QueueOption.BOUNDS));
+    }
+
+    /**
+     * A limit that stays has already met the queue's bursts, so only the backlog counts for its rules. But a burst may
+     * have met it with rejections, which a queue's statistics do not count.
+     */
     private Judgement room(long fitting, Use use, String prefix) {
         QueueLoad load = use.load;
         long backlog = load.peak(point -> point.waiting() + point.unacked());
         // A queue that has just as many messages as fit is full.
         Judgement found = Judgement.of(
                 Math.max(0, fitting - 1), backlog, prefix + "its backlog reached " + plural(backlog, "message"));
-        if (option != QueueOption.MAX_MESSAGES && option != QueueOption.MAX_BYTES) {
-            return found;
-        }
         long burst = load.max(QueueLoad.Partition::burst);
         long unrecorded = load.max(QueueLoad.Partition::unrecorded);
+        long arrived = Math.max(burst, unrecorded);
+        if (dropsInsteadOfRejecting() && arrived >= fitting) {
+            return found.or(Judgement.unknown(prefix + plural(arrived, "message")
+                    + " may have arrived at once, so the queue may have been full and rejected publishes"));
+        } else if (option != QueueOption.MAX_MESSAGES && option != QueueOption.MAX_BYTES) {
+            return found;
+        }
         found = found.or(Judgement.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
         if (use.fallback != null && fitting < MIN_FALLBACK_MESSAGES) {
             found = found.or(Judgement.harmful(prefix + "a few failures would fill it, and " + use.fallback.what()));

@@ -67,6 +67,15 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                     : routes.leadsToQueue(exchange);
         }
 
+        /** Like {@link #hasRoute}, but the bindings must also match the queue's dead-letter key if it has one. */
+        Future<Boolean> hasRouteForKey() {
+            String key = after.get(QueueOption.DEAD_LETTER_KEY);
+            return key.isEmpty()
+                    ? hasRoute()
+                    : routes.leadsToQueue(
+                            after.get(QueueOption.DEAD_LETTER_EXCHANGE), key.equals(QueueOption.EMPTY_KEY) ? "" : key);
+        }
+
         Changed withoutRoutes() {
             return new Changed(
                     parts,
@@ -270,9 +279,11 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 item,
                 subject(queue) + ": " + option + " from none to " + queue.after.get(QueueOption.DEAD_LETTER_EXCHANGE),
                 HarmTable.of(Scope.QUEUE, option));
-        String loss = "that exchange does not exist or leads to no queue, so dead letters would be dropped, and ";
+        String key = queue.after.get(QueueOption.DEAD_LETTER_KEY);
+        String loss = "that exchange does not exist or leads to no queue" + (key.isEmpty() ? "" : " for the key " + key)
+                + ", so dead letters would be dropped, and ";
         return new Searches.Search(
-                () -> queue.hasRoute()
+                () -> queue.hasRouteForKey()
                         .compose(leads -> leads
                                 ? Future.succeededFuture(List.<UseFinding>of())
                                 : ShardUseSearch.firstOf(List.of(

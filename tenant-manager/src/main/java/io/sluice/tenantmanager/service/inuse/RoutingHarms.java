@@ -207,15 +207,27 @@ public final class RoutingHarms {
         HarmRule rule = HarmTable.of(Scope.POLICY_KEY, PolicyKey.EXPIRES.label());
         long oldMs = before == null ? 0 : before.idleMs();
         long newMs = after == null ? 0 : after.idleMs();
+        // The queue may also have an expiry of its own, which a survey does not report.
+        String change = "its policy's " + rule.name() + " from " + (oldMs == 0 ? "none" : oldMs + " ms") + " to "
+                + newMs + " ms";
         return rule.direction().covers(oldMs, newMs)
-                ? List.of(new QueueHarms.Other(
-                        rule, rule.name() + " from " + oldMs + " to " + newMs, use -> judgeExpiry(newMs, use)))
+                ? List.of(new QueueHarms.Other(rule, change, use -> judgeExpiry(newMs, use)))
                 : List.of();
     }
 
     private static Judgement judgeExpiry(long idleMs, OptionChange.Use use) {
         UseFinding finding = use.finding();
-        return finding == null ? Judgement.HARMLESS : use.ofFallbackTime(idleMs).or(Judgement.warning(finding.what()));
+        long messages = use.load().sum(QueueLoad.Partition::messages);
+        if (finding == null && messages == 0) {
+            return Judgement.HARMLESS;
+        }
+        String evidence = finding == null ? "it has " + Consequence.plural(messages, "message") : finding.what();
+        return use.ofFallbackTime(idleMs)
+                .or(
+                        idleMs < OptionChange.MINUTE_MS
+                                ? Judgement.harmful("the queue would be deleted with its messages after only " + idleMs
+                                        + " ms without a consumer, and " + evidence)
+                                : Judgement.warning(evidence));
     }
 
     private Future<Boolean> losesAlternate(HomePolicies before, HomePolicies after) {

@@ -99,6 +99,41 @@ class OptionChangeTest {
                 .isEqualTo(expected);
     }
 
+    /** The record shows no backlog, but 120 arrivals in one step. */
+    @ParameterizedTest
+    @CsvSource({"120, UNKNOWN", "121, WARNING"})
+    void aQueueThatMayHaveRejectedPublishesCannotBeginToDrop(long maxMessages, Judgement.Level expected) {
+        QueuePast.Point minute = new QueuePast.Point(60_000, 300_000, 0, 0, 0, 120, 120);
+        OptionChange.Use busy = use(1, false);
+        QueueLoad load = new QueueLoad(
+                List.of(new QueueLoad.Partition(busy.load().partitions().get(0).report(), List.of(minute))));
+        OptionChange.Use drained = new OptionChange.Use(busy.finding(), load, 100, false, null, false);
+        QueueOptions before = QueueOptions.DEFAULT.with(QueueOption.MAX_MESSAGES, maxMessages);
+        assertThat(gravest(before, before.with(Map.of("overflow", "drop-oldest")), drained))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "redeliveryDelayMs, 7200000, HARMFUL",
+        "redeliveryDelayMs, 7199999, WARNING",
+        "ttlMs, 3600000, HARMFUL",
+        "ttlMs, 3600001, WARNING"
+    })
+    void aFailedMessageMustOutliveItsRedeliveryDelay(String option, long value, Judgement.Level expected) {
+        QueueOptions before = QueueOptions.DEFAULT.with(
+                Map.of("ttlMs", 7_200_000L, "redeliveryDelayMs", 3_600_000L, "maxRedeliveryDelayMs", 7_200_000L));
+        assertThat(gravest(before, before.with(Map.of(option, value)), use(60, false)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void orderingGetsAWarningWhenItIsSwitchedOn() {
+        QueueOptions ordered = QueueOptions.DEFAULT.with(QueueOption.ORDER_BY_KEY, true);
+        assertThat(gravest(QueueOptions.DEFAULT, ordered, use(60, false))).isEqualTo(Judgement.Level.WARNING);
+        assertThat(gravest(ordered, QueueOptions.DEFAULT, use(60, false))).isEqualTo(Judgement.Level.HARMFUL);
+    }
+
     @Test
     void aDelayMayExceedTheTtl() {
         QueueOptions before = QueueOptions.DEFAULT.with(QueueOption.TTL_MS, 5_000L);
