@@ -217,8 +217,12 @@ class ChartValuesTest {
 
     @Test
     void theJobForTenantsGetsTheirDefinitionsUnchanged() throws Exception {
-        List<JsonObject> resources = chart.resources(
-                "tenants: {definitions: \"tenant: 007\\n---\\nplan: '{{ no }}'\\n\", prune: true, allow: ['queue:a/b/c']}");
+        List<JsonObject> resources = chart.resources("""
+            tenants:
+              definitions: "tenant: 007\\n---\\nplan: '{{ no }}'\\n"
+              prune: true
+              allow: ['queue:a/b/c']
+            """);
 
         assertThat(resources)
                 .extracting(each -> at(each, "/data/tenants.yaml"))
