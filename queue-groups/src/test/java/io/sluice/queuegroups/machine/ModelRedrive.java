@@ -11,6 +11,8 @@ final class ModelRedrive {
     private long toQueueId;
     private long endPosition;
     private long moved;
+    /** The position behind the last message without a target that the redrive has passed. It does not go back. */
+    private long nextPosition;
 
     ModelRedrive(ModelQueue queue) {
         this.queue = queue;
@@ -21,14 +23,18 @@ final class ModelRedrive {
         toQueueId = to;
         endPosition = queue.nextPosition;
         moved = 0;
+        nextPosition = 0;
     }
 
     void follow(Model model, long movedNow) {
         while (moved < movedNow) {
             Message next = queue.idle.values().stream()
-                    .filter(message -> message.position < endPosition && target(model, message, toQueueId) != null)
+                    .filter(message -> message.position >= nextPosition && message.position < endPosition)
+                    .filter(message -> target(model, message, toQueueId) != null)
                     .findFirst()
                     .orElseThrow();
+            Long passed = queue.idle.lowerKey(next.position);
+            nextPosition = passed == null ? nextPosition : Math.max(nextPosition, passed + 1);
             assertThat(sendBack(model, next, toQueueId)).as("room for %s", next).isTrue();
             moved++;
         }
