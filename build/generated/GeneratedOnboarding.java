@@ -50,11 +50,11 @@ public final class GeneratedOnboarding {
     }
 
     private TenantAnswer putTenant(TenantPut body, boolean dryRun) throws ApiException {
-        return api.putTenant("java", body, null, dryRun, null, null, null, null, null);
+        return api.putTenant("java", body, null, dryRun, null, null, null, null, null, null);
     }
 
     private QueueAnswer putQueue(QueuePut body) throws ApiException {
-        return api.putQueue("java", "orders", "news", body, null, null, null, null, null);
+        return api.putQueue("java", "orders", "news", body, null, null, null, null, null, null);
     }
 
     private void onboard() throws Exception {
@@ -63,7 +63,7 @@ public final class GeneratedOnboarding {
                 .connections(new Quota(Unlimited.UNLIMITED))
                 .deliverBytesPerSecond(new Rate(Unlimited.UNLIMITED))
                 .publishBytesPerSecond(new Rate(new RateWithBurst().rate(1_000_000L).burst(LARGE)));
-        api.putPlan("java", new PlanPut().limits(limits), null, null);
+        api.putPlan("java", new PlanPut().limits(limits), null, null, null, null, null);
         Queue news = new Queue().name("news").form("topic").ttlMs(LARGE).subscriptions(Map.of("big", "#"));
         news.selectors(Map.of("big", "total > 100")).labels(Map.of("team", "shop"));
         TenantPut body = new TenantPut()
@@ -85,7 +85,7 @@ public final class GeneratedOnboarding {
         api.revokeLogin("java", new LoginRevocation().claim("sub=ann"));
         Policy policy = new Policy().name("p").pattern("^n");
         policy.putDefinitionItem("max-length-bytes", new PolicyValue(LARGE));
-        api.putPolicy("java", "orders", policy, null, null, null, null).getRoutingChanged();
+        api.putPolicy("java", "orders", policy, null, null, null, null, null).getRoutingChanged();
     }
 
     private static String keyOf(String secret) throws ApiException {
@@ -98,17 +98,17 @@ public final class GeneratedOnboarding {
     private void changeOneFieldOfEachObject() throws Exception {
         changes(TENANT, "weight", "2", () -> putTenant(new TenantPut().weight(2), false));
         changes(TENANT, "weight", "3", () -> api.patchTenant(
-                "java", new TenantPatch().weight(3), null, null, null, null));
+                "java", new TenantPatch().weight(3), null, null, null, null, null));
         changes(TENANT, "owner", "shop", () -> api.putDefinition(
-                "java", new TenantPut().owner("shop"), null, null, null, null, null));
+                "java", new TenantPut().owner("shop"), null, null, null, null, null, null));
         changes(TENANT + "/groups/orders", "form", "topic", () -> api.putGroup(
-                "java", "orders", new GroupPut().form("topic"), null, null, null, null, null));
+                "java", "orders", new GroupPut().form("topic"), null, null, null, null, null, null));
         changes(TENANT + "/groups/orders/queues/news", "maxDeliveries", "9",
                 () -> putQueue(new QueuePut().maxDeliveries(9L)));
         JsonObject limits = get("/v1/plans/java").getAsJsonObject("limits");
         limits.addProperty("queues", 5);
         changes("/v1/plans/java", "limits", limits.toString(), () -> api.putPlan(
-                "java", new PlanPut().limits(new Limits().queues(new Quota(5L))), null, null));
+                "java", new PlanPut().limits(new Limits().queues(new Quota(5L))), null, null, null, null, null));
         changes(TENANT + "/logins", "rules", "[]", () -> api.putLogins("java", new Logins(), null, null, null));
         changes("/v1/identity", "origins", "['http://127.0.0.1:1']", () -> api.putIdentity(
                 api.getIdentity().addOriginsItem("http://127.0.0.1:1"), null));
