@@ -233,8 +233,11 @@ groups:
           )) > 0
           or on (cluster, namespace, tenant, queue) max by (cluster, namespace, tenant, queue)
             (increase(sluice_queue_dead_lettered_total[10m])) > 0
+            unless on (cluster, namespace, tenant, queue)
+              (last_over_time(sluice_queue_new_dead_letters[10m]) or sluice_queue_only_delays == 1)
           or on (cluster, namespace, tenant, queue) max by (cluster, namespace, tenant, queue) (max_over_time((
             sluice_queue_dead_lettered_total and on (cluster, namespace, tenant, queue) sluice_queue_up
+              unless on (cluster, namespace, tenant, queue) sluice_queue_only_delays == 1
               unless on (cluster, namespace, tenant, queue) sluice_queue_up offset 2m
               and on (job, instance) up offset 2m == 1
           )[10m:1m])) > 0

@@ -113,8 +113,13 @@ tests:
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/t"}', values: 0x20 1x20}
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/own"}', values: 0x20 1x20}
       - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/busy-again"}', values: _x20 7x20}
+      - {series: 'sluice_queue_dead_lettered_total{tenant="b",queue="g/delay"}', values: 0+9x22 stale}
+      - {series: 'sluice_queue_new_dead_letters{tenant="b",queue="g/delay"}', values: 0x22 stale}
       - {series: 'up{job="sluice"}', values: 1x40}
       - {series: 'up{job="own"}', values: _x19 1x20}
+      - {series: 'sluice_queue_up{job="own",tenant="c",queue="g/delay"}', values: _x23 1x20}
+      - {series: 'sluice_queue_only_delays{job="own",tenant="c",queue="g/delay"}', values: _x23 1x20}
+      - {series: 'sluice_queue_dead_lettered_total{job="own",tenant="c",queue="g/delay"}', values: _x23 1+9x20}
       - {series: 'sluice_queue_up{job="own",tenant="c",queue="g/born"}', values: _x23 1x20}
       - {series: 'sluice_queue_dead_lettered_total{job="own",tenant="c",queue="g/born"}', values: _x23 1x20}
       - {series: 'sluice_queue_up{job="own",tenant="c",queue="g/before"}', values: _x19 1x20}

@@ -32,6 +32,9 @@ public record QueueDetails(
 
     public static final String UNATTENDED = "unattended";
 
+    /** Has the value 1 if the queue's dead letters are messages whose delay has ended. It is only for metrics. */
+    public static final String ONLY_DELAYS = "onlyDelays";
+
     public QueueDetails(QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive) {
         this(stats, lanes, redrive, Collections.emptySortedMap());
     }

@@ -146,7 +146,10 @@ public final class BacklogQueries {
                 hasAllRoutes = true;
             } else {
                 lastScannedQueueId = next.definition().queueId();
-                recordRoute(next.definition());
+                scannedCount++;
+                if (!onlyDelays(next)) {
+                    recordRoute(next.definition());
+                }
             }
         }
         return hasAllRoutes;
@@ -209,6 +212,23 @@ public final class BacklogQueries {
     }
 
     /**
+     * Whether the queue passes its messages on after a delay, so that they are not failures. That is so for the hidden
+     * queue of a delayed exchange, and for a queue with a TTL and a dead-letter exchange that no client has consumed.
+     * The queues behind it need a consumer. So an ordinary queue whose consumer never starts still causes an alert.
+     */
+    static boolean onlyDelays(Queue queue) {
+        QueueDefinition definition = queue.definition();
+        if (definition.isDelayQueue()
+                || !definition.hasDeadLetterExchange()
+                || definition.ttl().ms() <= 0) {
+            return definition.isDelayQueue();
+        }
+        QueueStats stats = queue.stats();
+        return stats.consumers() + stats.unacked() + stats.consumed() == 0
+                && named(queue, "", 1).isEmpty();
+    }
+
+    /**
      * Whether the queue is not expected to have a consumer. That is so for:
      *
      * <ul>
@@ -250,10 +270,9 @@ public final class BacklogQueries {
     }
 
     private void recordRoute(QueueDefinition source) {
-        scannedCount++;
         if (source.hasDeadLetterQueue()) {
             deadLetterQueueIds.add(source.deadLetterQueueId());
-        } else if (source.hasDeadLetterExchange() && !source.isDelayQueue()) {
+        } else if (source.hasDeadLetterExchange()) {
             String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
             String key = source.options().get(QueueOption.DEAD_LETTER_KEY);
             keysByExchange

@@ -64,6 +64,9 @@ public final class QueueQueries {
         if (shardContext.has(FormatFeature.VALUES_IN_FORCE)) {
             details = details.with("madeBeforeFormat4", queue.definition().createdSinceFormat4() ? 0 : 1);
         }
+        if (BacklogQueries.onlyDelays(queue)) {
+            details = details.with(QueueDetails.ONLY_DELAYS, 1);
+        }
         GroupMachine group = groups.find(groupId);
         return group == null ? details : OutboxQueries.withStats(details, group.queues(), queue.definition());
     }
@@ -112,10 +115,10 @@ public final class QueueQueries {
         return queue == null ? "" : queue.definition().options().get(QueueOption.ALIAS);
     }
 
-    /** Whether this is the hidden queue of a delayed exchange. Its messages leave in the same way as dead letters. */
-    public boolean isDelayQueue(long groupId, long queueId) {
+    /** Whether the queue exists to delay messages. They leave it in the same way as dead letters. */
+    public boolean onlyDelays(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
-        return queue != null && queue.definition().isDelayQueue();
+        return queue != null && BacklogQueries.onlyDelays(queue);
     }
 
     /** Whether the queue has a dead-letter exchange, and no filters or keys for which it could drop a message. */

@@ -466,11 +466,36 @@ final class StuckQueuesTest {
         group.bind("amq.direct", 12, "work");
         LongStream.rangeClosed(10, 14).forEach(id -> group.bind("amq.fanout", id, ""));
         group.publish("amq.fanout", Harness.plain(1, 1));
-        assertThat(having("unattended", 50)).containsExactly("q10", "q12");
-
-        group.drain(14, SettleCommand.Outcome.ACK);
-        group.publish("amq.fanout", Harness.plain(2, 1));
         assertThat(having("unattended", 50)).containsExactly("q10", "q12", "q14");
+
+        group.drain(11, SettleCommand.Outcome.ACK);
+        group.publish("amq.fanout", Harness.plain(2, 1));
+        assertThat(having("unattended", 50)).containsExactlyInAnyOrder("q10", "q11", "q12", "q14");
+    }
+
+    @Test
+    void theMessagesThatADelayQueuePassesOnAreNotNewDeadLetters() {
+        RoutedGroup group = new RoutedGroup().raised();
+        h = group.home();
+        for (long id : List.of(10L, 11L)) {
+            group.queue(
+                    id,
+                    Map.of("x-message-ttl", 60_000, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q12"));
+            group.bind("amq.fanout", id, "");
+        }
+        group.queue(12, Map.of());
+        group.publish("amq.fanout", Harness.plain(1, 1));
+        group.drain(11, SettleCommand.Outcome.ACK);
+        group.publish("amq.fanout", Harness.plain(2, 1));
+        walk();
+
+        group.pass(61_000);
+        group.forward();
+
+        assertThat(h.machine.queues().stats(GROUP, 12).ready()).isEqualTo(3);
+        assertThat(having("new_dead_letters", 50)).containsExactly("q11");
+        assertThat(h.machine.queues().details(GROUP, 10).figures()).containsKey(QueueDetails.ONLY_DELAYS);
+        assertThat(h.machine.queues().details(GROUP, 11).figures()).doesNotContainKey(QueueDetails.ONLY_DELAYS);
     }
 
     @Test

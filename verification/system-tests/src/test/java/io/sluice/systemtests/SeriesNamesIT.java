@@ -53,7 +53,7 @@ class SeriesNamesIT {
             "jvm_gc_pause_seconds_sum");
 
     private static final String DROPPED = "sluice_dropped_total";
-    private static final String OF_TENANTS_ONLY = "sluice_queue_up";
+    private static final List<String> OF_TENANTS_ONLY = List.of("sluice_queue_up", "sluice_queue_only_delays");
 
     @Test
     void alarmsAndDashboardNameSeriesThatANodeHas(Tenant shop) throws Exception {
@@ -63,7 +63,7 @@ class SeriesNamesIT {
         named.addAll(names(Files.readString(Path.of("../../deploy/grafana-dashboard.json"))));
         assertThat(named).hasSizeGreaterThan(20).contains(DROPPED);
         named.removeAll(LATER);
-        named.remove(OF_TENANTS_ONLY);
+        named.removeAll(OF_TENANTS_ONLY);
 
         shop.createQueue("orders/dead");
         shop.createQueue("orders/created", "{\"deadLetterQueue\": \"dead\", \"maxDeliveries\": 1}");
@@ -91,7 +91,7 @@ class SeriesNamesIT {
                 () -> node.admin("GET", "/metrics", "").lines().toList().containsAll(lines),
                 () -> "a node lacks one of " + lines);
         assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/metrics", ""))
-                .contains(OF_TENANTS_ONLY + "{")
+                .contains(OF_TENANTS_ONLY.stream().map(name -> name + "{").toList())
                 .contains("sluice_queue_unattended{tenant=\"" + shop.name() + "\",queue=\"orders/events\"} 1\n");
     }
 

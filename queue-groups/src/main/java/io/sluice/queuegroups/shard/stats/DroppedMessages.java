@@ -135,7 +135,7 @@ public final class DroppedMessages {
         TenantShardStats tenant = stats.tenant(tenantId);
         String queue = Partitions.plain(address(machine, groupId, queueId));
         // The counters of a temporary queue restart if the queue is recreated between two checks.
-        long deadLetters = machine.queues().isDelayQueue(groupId, queueId) ? 0 : Math.max(0, since.deadLettered());
+        long deadLetters = machine.queues().onlyDelays(groupId, queueId) ? 0 : Math.max(0, since.deadLettered());
         tenant.deadLettered(deadLetters, Math.max(0, since.deadLettersRefused()));
         for (DropReason reason : DropReason.values()) {
             long dropped = since.dropped(reason);

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -164,6 +165,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
             return;
         }
         OF_QUEUES.forEach((series, field) -> text.add(series, row.getLong(field), "queue", queue));
+        text.add("queue_only_delays", row.getLong(QueueDetails.ONLY_DELAYS), "queue", queue);
         row.getJsonObject("dropped")
                 .forEach(each -> text.add(
                         "queue_dropped_total", (Number) each.getValue(), "queue", queue, "reason", each.getKey()));

@@ -166,7 +166,7 @@ public final class QueueList {
     private static JsonObject withSigns(JsonObject row, QueuePath place, Map<Long, Report> figures) {
         PartitionStats.allOf(place.parts(), figures).map(PartitionSums::of).ifPresent(sum -> {
             row.put("consumed", sum.details().stats().consumed());
-            for (String sign : List.of(QueueDetails.STUCK, QueueDetails.UNATTENDED)) {
+            for (String sign : List.of(QueueDetails.STUCK, QueueDetails.UNATTENDED, QueueDetails.ONLY_DELAYS)) {
                 row.put(sign, sum.details().figures().containsKey(sign) ? 1 : 0);
             }
         });

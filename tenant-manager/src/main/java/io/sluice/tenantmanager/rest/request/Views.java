@@ -172,7 +172,7 @@ public final class Views {
                 .put("outPerSecond", rounded(report.out()))
                 .put("stopped", report.stopped());
         details.figures().forEach(queue::put);
-        List.of(MADE_BEFORE_FORMAT_4, QueueDetails.STUCK, QueueDetails.UNATTENDED)
+        List.of(MADE_BEFORE_FORMAT_4, QueueDetails.STUCK, QueueDetails.UNATTENDED, QueueDetails.ONLY_DELAYS)
                 .forEach(queue::remove);
         if (!details.lanes().isEmpty()) {
             queue.put("lanes", array(details.lanes(), Views::lane));
