@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.terminal.CliException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,24 @@ final class Assumptions {
         boolean hasChanges =
                 group.properties().stream().anyMatch(field -> field.getValue().isArray());
         return fits && hasChanges ? with(body, "group", group) : body;
+    }
+
+    /**
+     * Chooses the new bindings that show where dead letters can go, as many as a request may have. First comes one
+     * binding for each link of an exchange, and then one for each further routing key of that link.
+     */
+    static List<GroupRouting.Binding> routesOf(List<GroupRouting.Binding> added) {
+        Map<List<String>, GroupRouting.Binding> byLink = new LinkedHashMap<>();
+        Map<List<String>, GroupRouting.Binding> byKey = new LinkedHashMap<>();
+        for (GroupRouting.Binding each : added) {
+            String next = each.toExchange() ? each.destination() : "";
+            byLink.putIfAbsent(List.of(each.source(), next), each);
+            byKey.putIfAbsent(List.of(each.source(), next, each.key()), each);
+        }
+        return Stream.concat(byLink.values().stream(), byKey.values().stream())
+                .distinct()
+                .limit(Math.max(MAX_ITEMS, byLink.size()))
+                .toList();
     }
 
     private JsonNode with(ObjectNode body, String part, JsonNode assumed) {

@@ -133,16 +133,12 @@ final class TenantPartsPlanner {
                         + " and cannot change: delete it first, or take another name");
             }
         });
-        Set<List<String>> routes = new HashSet<>();
-        wanted.bindings().stream()
+        List<GroupRouting.Binding> added = wanted.bindings().stream()
                 .filter(each -> !now.bindings().contains(each))
-                .forEach(each -> {
-                    create(group, "bindings", each.describe(group), each);
-                    // One binding to a queue shows that an exchange can take dead letters.
-                    if (routes.add(List.of(each.source(), each.toExchange() ? each.destination() : ""))) {
-                        earlier.withArray("bindings").add(AdminApi.JSON.<JsonNode>valueToTree(each));
-                    }
-                });
+                .toList();
+        added.forEach(each -> create(group, "bindings", each.describe(group), each));
+        Assumptions.routesOf(added)
+                .forEach(each -> earlier.withArray("bindings").add(AdminApi.JSON.<JsonNode>valueToTree(each)));
         Runnable policies =
                 () -> policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
         if (!held.names().isEmpty() && requests.assumptions().areSupported()) {

@@ -206,7 +206,14 @@ final class SafeChangeTable {
     private static List<Change> deadLetterKeys() {
         String ledger = "queue:shop/amqp/ledger";
         String[] toTopic = {"bindings:\n", "bindings:\n      - {source: amq.topic, destination: dead, key: 'a.*'}\n"};
+        String[] twoKeys = {
+            "bindings:\n",
+            "bindings:\n      - {source: amq.topic, destination: dead, key: first}\n"
+                    + "      - {source: amq.topic, destination: dead, key: second}\n"
+        };
         return List.of(
+                harmless("deadLetterKey", both(deadLetters("amq.topic", "second"), twoKeys)),
+                harmless("deadLetterKey", both(deadLetters("amq.topic", "a."), toTopic)),
                 harmful(ledger, "for the key order.payd", deadLetters("amq.direct", "order.payd")),
                 harmful(ledger, "for the key b.c", both(deadLetters("amq.topic", "b.c"), toTopic)),
                 harmless("deadLetterKey", deadLetters("amq.direct", "order.paid")),

@@ -57,6 +57,9 @@ final class BindingCover {
         ExchangeSpec source = exchanges.get(binding.source());
         return source == null
                 || source.routesAs() != ExchangeType.DIRECT && source.routesAs() != ExchangeType.TOPIC
+                // The comparison of patterns does not let a wildcard match these words, but the exchange does.
+                || source.routesAs() == ExchangeType.TOPIC
+                        && words(key).stream().anyMatch(word -> word.isEmpty() || word.equals(ANY_WORDS))
                 || takesAll(source.routesAs(), binding, new Messages(key, false, Map.of()));
     }
 

@@ -39,6 +39,8 @@ final class GroupRoutes {
     private final ShardUseSearch uses;
     private final GroupRecord group;
     private final List<RoutingChange> changes;
+    private final Map<String, Future<Set<String>>> leadingByKey = new TreeMap<>();
+    private @Nullable Future<HomePolicies> policies;
     private @Nullable Future<List<RoutingChange>> declared;
     private @Nullable Future<List<RoutingChange>> all;
     private @Nullable Future<Graph> graph;
@@ -102,18 +104,28 @@ final class GroupRoutes {
         return leading.map(names -> names.contains(exchange));
     }
 
-    /** Returns whether such a route exists for this routing key. It reads the group's policies for each call. */
-    Future<Boolean> leadsToQueue(String exchange, String key) {
-        return all().compose(found -> HomePolicies.read(uses.shards(), group, policies -> policies)
-                .compose(policies -> uses.control().runOnWorker(() -> {
+    /** Returns whether such a route exists for this routing key. */
+    synchronized Future<Boolean> leadsToQueue(String exchange, String key) {
+        return leadingByKey.computeIfAbsent(key, this::leadingFor).map(names -> names.contains(exchange));
+    }
+
+    private Future<Set<String>> leadingFor(String key) {
+        return all().compose(found -> policies()
+                .compose(present -> uses.control().runOnWorker(() -> {
                     BindingCover cover = new BindingCover(exchanges(found), List.of());
                     List<RoutingChange> matching = found.stream()
                             .filter(each ->
                                     !(each instanceof RoutingChange.Bind bind) || cover.mayMatch(bind.binding(), key))
                             .toList();
-                    return Future.succeededFuture(
-                            graphOf(matching, policies).leadingToQueues().contains(exchange));
+                    return Future.succeededFuture(graphOf(matching, present).leadingToQueues());
                 })));
+    }
+
+    private synchronized Future<HomePolicies> policies() {
+        if (policies == null) {
+            policies = HomePolicies.read(uses.shards(), group, present -> present);
+        }
+        return policies;
     }
 
     /**
@@ -135,9 +147,9 @@ final class GroupRoutes {
 
     private synchronized Future<Graph> graph() {
         if (graph == null) {
-            graph = all().compose(found -> HomePolicies.read(uses.shards(), group, policies -> policies)
-                    .compose(policies ->
-                            uses.control().runOnWorker(() -> Future.succeededFuture(graphOf(found, policies)))));
+            graph = all().compose(found -> policies()
+                    .compose(present ->
+                            uses.control().runOnWorker(() -> Future.succeededFuture(graphOf(found, present)))));
         }
         return graph;
     }
