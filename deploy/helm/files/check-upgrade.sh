@@ -8,7 +8,8 @@ name=$1 domain=$2 replicas=$3 patience=$4 change=$5
 # Helm leaves a rejected rollback pending, and begins no upgrade meanwhile.
 reject() {
   if [[ $change == rollback ]]; then
-    echo "First end this rollback: kubectl delete secret -l owner=helm,status=pending-rollback,name=${RELEASE:-RELEASE}"
+    echo "First end this rollback: kubectl delete secret" \
+      "-l owner=helm,status=pending-rollback,name=${RELEASE:-RELEASE}${NAMESPACE:+ --namespace $NAMESPACE}"
   fi
   exit 1
 }

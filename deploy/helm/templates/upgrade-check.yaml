@@ -29,6 +29,7 @@ spec:
       {{- if eq $change "rollback" }}
       env:
         - {name: RELEASE, value: {{ .Release.Name | quote }}}
+        - {name: NAMESPACE, value: {{ .Release.Namespace | quote }}}
         # A rollback would write this revision's values into the generated secrets.
         {{- range $role, $secret := include "sluice.generatedSecrets" . | fromYaml }}
         - {name: {{ upper $role }}_CHECKSUM, value: {{ b64dec $secret.value | sha256sum | quote }}}
