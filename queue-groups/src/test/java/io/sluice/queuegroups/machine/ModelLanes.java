@@ -46,6 +46,10 @@ final class ModelLanes {
         return (int) (hash ^ hash >>> 32);
     }
 
+    boolean exist() {
+        return exist;
+    }
+
     boolean takeTurns() {
         return exist && !inOrder;
     }

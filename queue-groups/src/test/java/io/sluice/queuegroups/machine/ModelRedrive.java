@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.machine.ModelQueue.Message;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** How a {@link ModelQueue} sends its dead letters back: follows the machine in how many, and says which. */
@@ -28,16 +29,23 @@ final class ModelRedrive {
 
     void follow(Model model, long movedNow) {
         while (moved < movedNow) {
-            Message next = queue.idle.values().stream()
-                    .filter(message -> message.position >= nextPosition && message.position < endPosition)
-                    .filter(message -> target(model, message, toQueueId) != null)
-                    .findFirst()
-                    .orElseThrow();
-            Long passed = queue.idle.lowerKey(next.position);
-            nextPosition = passed == null ? nextPosition : Math.max(nextPosition, passed + 1);
+            assertThat(queue.lanes.exist())
+                    .as("the model has no order for a redrive from lanes")
+                    .isFalse();
+            Message next = nextMovable(model).orElseThrow();
             assertThat(sendBack(model, next, toQueueId)).as("room for %s", next).isTrue();
             moved++;
+            // A step ends only at the next message that has a target.
+            Long passed = queue.idle.lowerKey(
+                    nextMovable(model).map(each -> each.position).orElse(endPosition));
+            nextPosition = passed == null ? nextPosition : Math.max(nextPosition, passed + 1);
         }
+    }
+
+    private Optional<Message> nextMovable(Model model) {
+        return queue.idle.tailMap(nextPosition, true).values().stream()
+                .filter(each -> each.position < endPosition && target(model, each, toQueueId) != null)
+                .findFirst();
     }
 
     private static @Nullable ModelQueue target(Model model, Message message, long to) {
