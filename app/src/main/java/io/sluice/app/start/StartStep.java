@@ -46,7 +46,7 @@ public final class StartStep {
         return await(step, future, advanced, SAMPLE_MS, MAX_IDLE_SAMPLES);
     }
 
-    /** Waits for a step of the shutdown, for a fixed time. A supervisor may never kill a node that hangs here. */
+    /** Waits for a step of the shutdown for a fixed time, since not every supervisor kills a node that hangs. */
     public static <T> T awaitClose(String step, Future<T> future) throws IOException {
         return await(step, future, () -> false, SAMPLE_MS, MAX_IDLE_SAMPLES);
     }
@@ -80,7 +80,7 @@ public final class StartStep {
                 if (idleSamples >= maxIdleSamples) {
                     throw new IOException(
                             step + " made no progress for " + maxIdleSamples * sampleMs / 1_000
-                                    + " s: check the disk and the network, and start the node again",
+                                    + " s: check the disk and the network before the node's next start",
                             e);
                 }
             }

@@ -221,12 +221,6 @@ public final class Exchanges {
                 .iterator();
     }
 
-    /** Returns whether the exchange exists, and is the source of a binding. */
-    public boolean hasBindings(String name) {
-        ExchangeNode exchange = find(name);
-        return exchange != null && !exchange.outgoing.isEmpty();
-    }
-
     /** Returns whether one of the {@code max} oldest bindings to the queue satisfies the predicate. */
     public boolean anyBindingOf(long queueId, int max, Predicate<BindingSpec> wanted) {
         TreeSet<Binding> all = byQueue.get(queueId);

@@ -6,7 +6,6 @@ import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.UsePage;

@@ -6,7 +6,6 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;

@@ -2,7 +2,6 @@ package io.sluice.tenantmanager.service.inuse;
 
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.queuegroups.api.Forwarding;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueuePast;
 import io.sluice.queuegroups.api.QueueReports;

@@ -1,14 +1,16 @@
-package io.sluice.queuegroups.api;
+package io.sluice.tenantmanager.service.inuse;
 
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueCounters;
+import io.sluice.queuegroups.api.QueueStats;
 
 /**
  * The ways in which a queue passes its messages to its dead-letter route without a consumer. If that is the queue's
- * purpose, as in a retry queue, a lower TTL or length limit loses no message, and removing it stops the messages.
+ * purpose, as in a retry queue, a lower TTL or length limit only forwards sooner, and removing it stops the messages.
  */
-public enum Forwarding {
+enum Forwarding {
     EXPIRED,
     OVERFLOW;
 
@@ -16,7 +18,7 @@ public enum Forwarding {
     private static final long MAX_USUAL_DELAY_MS = 3_600_000;
 
     /** Returns whether these effective options forward messages in this way. */
-    public boolean isSetIn(QueueOptions options) {
+    boolean isSetIn(QueueOptions options) {
         boolean hasExchange = !options.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty();
         if (this == EXPIRED) {
             return hasExchange && options.get(QueueOption.TTL_MS) > 0;
@@ -27,7 +29,7 @@ public enum Forwarding {
     }
 
     /** Returns whether the queue's messages leave it in this way, and never through a consumer. */
-    public boolean isPurposeOf(QueueOptions options, QueueStats stats) {
+    boolean isPurposeOf(QueueOptions options, QueueStats stats) {
         QueueCounters counters = stats.counters();
         boolean hasForwarded = counters.deadLettered() + counters.expired() + counters.overflowed() > 0;
         return isSetIn(options)
