@@ -468,6 +468,26 @@ groups:
         annotations:
           summary: "{{ $labels.consumer_group }} of {{ $labels.tenant }} makes no progress in {{ $labels.queue }}"
           runbook: protocols/kafka.md#lag
+      - record: sluice:consumer_group_lag
+        # One series, whichever node leads the control shard.
+        expr: max by (cluster, namespace, tenant, queue, consumer_group) (sluice_consumer_group_lag)
+      - record: sluice:consumer_group_falls_behind
+        # A group that does not advance at all has the alerts for a stalled or hung group.
+        expr: |
+          sluice:consumer_group_lag - min_over_time(sluice:consumer_group_lag[30m]) > 10000
+          and deriv(sluice:consumer_group_lag[10m]) > 0
+          unless sluice:consumer_group_stalled
+      - alert: SluiceConsumerGroupFallsBehind
+        expr: |
+          sluice:consumer_group_falls_behind * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:consumer_group_falls_behind
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The lag of {{ $labels.consumer_group }} of {{ $labels.tenant }} in {{ $labels.queue }} grew by
+            {{ $value | humanize }} records in half an hour
+          runbook: protocols/kafka.md#lag
       - record: sluice:consumer_group_hung
         expr: |
           max by (cluster, namespace, tenant, queue, consumer_group, partition)

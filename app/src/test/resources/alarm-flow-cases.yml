@@ -286,3 +286,21 @@ tests:
         eval_time: 2m
         exp_samples:
           - {labels: '{alertname="SluiceClusterMissing"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_consumer_group_lag{tenant="a",queue="k/t",consumer_group="slow"}', values: 0+20000x40}
+      - {series: 'sluice_consumer_group_offset{tenant="a",queue="k/t",consumer_group="slow"}', values: 0+10x40}
+      - {series: 'sluice_consumer_group_lag{tenant="a",queue="k/t",consumer_group="steady"}', values: 900000x40}
+      - {series: 'sluice_consumer_group_offset{tenant="a",queue="k/t",consumer_group="steady"}', values: 0+10x40}
+      - {series: 'sluice_consumer_group_lag{tenant="a",queue="k/t",consumer_group="burst"}', values: 0 900000-9000x39}
+      - {series: 'sluice_consumer_group_offset{tenant="a",queue="k/t",consumer_group="burst"}', values: 0+9000x40}
+      - {series: 'sluice_consumer_group_lag{tenant="a",queue="k/t",consumer_group="stopped"}', values: 0+20000x40}
+      - {series: 'sluice_consumer_group_offset{tenant="a",queue="k/t",consumer_group="stopped"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (consumer_group) (ALERTS{alertstate="firing",alertname="SluiceConsumerGroupFallsBehind"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count by (consumer_group) (ALERTS{alertstate="firing",alertname="SluiceConsumerGroupFallsBehind"})
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{consumer_group="slow"}', value: 1}

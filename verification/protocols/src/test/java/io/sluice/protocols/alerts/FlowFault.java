@@ -69,6 +69,11 @@ enum FlowFault {
             KafkaFaults::noOffsets),
     KAFKA_NO_MEMBERS(
             "A Kafka consumer group has lag and no members", "SluiceConsumerGroupStalled", 30, KafkaFaults::noMembers),
+    KAFKA_BEHIND(
+            "A Kafka consumer group's lag grows by over 10,000 in 30 minutes",
+            "SluiceConsumerGroupFallsBehind",
+            17,
+            KafkaFaults::behind),
     KAFKA_RETENTION(
             "Retention passes a Kafka consumer group", "SluiceConsumerGroupMissesRecords", 0, KafkaFaults::retention),
     KAFKA_TRANSACTION(

@@ -4,6 +4,7 @@ import io.sluice.protocols.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -36,6 +37,22 @@ final class KafkaFaults {
 
     static void noMembers(FaultyTeam team) throws Exception {
         feed(team, Map.of(), true);
+    }
+
+    static void behind(FaultyTeam team) throws Exception {
+        feed(team, Map.of(), true);
+        KafkaProducer<String, String> producer = team.keep(KafkaClients.producer(team.account));
+        Admin admin = team.keep(KafkaClients.admin(team.account));
+        AtomicLong offset = new AtomicLong();
+        team.repeat(() -> {
+            for (int i = 0; i < 1_000; i++) {
+                var unused = producer.send(new ProducerRecord<>("t", 0, null, "v"));
+            }
+            producer.flush();
+            admin.alterConsumerGroupOffsets("billing", Map.of(FIRST, new OffsetAndMetadata(offset.incrementAndGet())))
+                    .all()
+                    .get();
+        });
     }
 
     static void retention(FaultyTeam team) throws Exception {
