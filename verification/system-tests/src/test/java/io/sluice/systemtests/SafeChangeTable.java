@@ -27,6 +27,7 @@ final class SafeChangeTable {
                 queues:
                   - {name: orders, maxDeliveries: 10, deadLetterQueue: dead}
                   - {name: backlog, maxMessages: 100000}
+                  - {name: full, maxMessages: 100}
                   - {name: ledger, orderByKey: true, dedupeHeader: id}
                   - {name: jobs, deadLetterExchange: dlx}
                   - {name: mail, labels: {team: a}}
@@ -132,7 +133,7 @@ final class SafeChangeTable {
                 harmful("limit:shop/publish.bytesPerSecond", "rate reached", limit("publish.bytesPerSecond: 20")),
                 harmful("limit:shop/deliver.messagesPerSecond", "rate reached", limit("deliver.messagesPerSecond: 2")),
                 harmful("limit:shop/operations.perSecond", "to reconnect", limit("operations.perSecond: 1")),
-                harmful("limit:shop/queues", "the tenant has 20", OWN, "{queues: 3}"),
+                harmful("limit:shop/queues", "the tenant has 21", OWN, "{queues: 3}"),
                 harmful("limit:shop/groups", "the tenant has 3", limit("groups: 2")),
                 harmful("plan:gold/storageBytes", "tenant shop: limit storageBytes", "1GB", "1"),
                 harmful(
@@ -178,6 +179,7 @@ final class SafeChangeTable {
                 harmful(orders, "stop or delay", option("orders", "paused: true")),
                 harmful(orders, "stop or delay", option("orders", "delayMs: 1h")),
                 harmful(backlog, "backlog reached 100", "maxMessages: 100000", "maxMessages: 100"),
+                harmful("queue:shop/amqp/full", "drop-oldest with the new queue type", option("full", "form: topic")),
                 harmful(ledger, "order of deliveries", "ledger, orderByKey: true", "ledger"),
                 harmful(ledger, "duplicate detection", ", dedupeHeader: id", ""),
                 harmful(ledger, "duplicate detection", option("ledger", "dedupeWindowMs: 300")),
@@ -243,6 +245,12 @@ final class SafeChangeTable {
                 harmless("ackTimeoutMs", option("orders", "ackTimeoutMs: 30m")),
                 harmless("maxAgeMs", "7d", "30d"),
                 harmless("ttlMs", "idle, orderByKey: true", "idle, ttlMs: 60, maxMessages: 1"),
+                harmless("work to topic", option("full", "form: topic, overflow: reject")),
+                harmless(
+                        "has no effect, since the queue's options decide: set maxAgeMs",
+                        "{kafka.max",
+                        "{kafka.retention.ms: '2592000000', kafka.max"),
+                harmless("matches '>', '+' and ',' only as text", "{billing: '#',", "{billing: '#', nats: 'orders.>',"),
                 harmless("team", "team: a", "team: b"),
                 harmless("order.#", "key: order.created", "key: 'order.#'"),
                 harmless("zone=eu", "zone: eu, kind: new", "zone: eu"),

@@ -65,6 +65,7 @@ class SafeChangesIT {
                 "cache/hits",
                 "amqp/orders",
                 "amqp/backlog",
+                "amqp/full",
                 "amqp/ledger",
                 "amqp/jobs",
                 "amqp/mail",

@@ -112,8 +112,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     private boolean canHarm() {
-        if (!rule.direction().covers(before.json(option), after.json(option))
-                || before.get(QueueOption.FORM) != after.get(QueueOption.FORM) && SET_BY_TYPE.contains(option)) {
+        if (!rule.direction().covers(before.json(option), after.json(option)) || isCoveredByType() || isUnused()) {
             return false;
         }
         return switch (rule.check()) {
@@ -127,6 +126,21 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                         || !before.get(QueueOption.DEDUPE_HEADER).isEmpty();
             case WARNING, ACK_TIME, RETRIES, RETRY_DELAY, DELAY, CONSUMERS, FORWARDING -> true;
         };
+    }
+
+    /** The consequences of a new queue type count what it drops at once, but not what a full queue drops later. */
+    private boolean isCoveredByType() {
+        return changesType()
+                && SET_BY_TYPE.contains(option)
+                && (option != QueueOption.OVERFLOW || after.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST);
+    }
+
+    private boolean changesType() {
+        return before.get(QueueOption.FORM) != after.get(QueueOption.FORM);
+    }
+
+    private boolean isUnused() {
+        return option == QueueOption.MAX_PRIORITY && !before.get(QueueOption.PRIORITY);
     }
 
     /** A rule of the length limits matters only where a limit exists, and not if it makes room or keeps more. */
@@ -159,7 +173,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     String describe() {
-        return option + " from " + text(before) + " to " + text(after);
+        String cause = option == QueueOption.OVERFLOW && changesType() ? " with the new queue type" : "";
+        return option + " from " + text(before) + " to " + text(after) + cause;
     }
 
     private String text(QueueOptions options) {
@@ -274,7 +289,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         return option == QueueOption.OVERFLOW
                 && before.get(QueueOption.OVERFLOW) == OverflowPolicy.REJECT
                 && after.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST
-                && before.get(QueueOption.BOUNDS).equals(after.get(QueueOption.BOUNDS));
+                && (changesType() || before.get(QueueOption.BOUNDS).equals(after.get(QueueOption.BOUNDS)));
     }
 
     /**

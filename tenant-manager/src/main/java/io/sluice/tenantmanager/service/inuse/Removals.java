@@ -199,6 +199,7 @@ public final class Removals {
                 }
             }
         }
+        looks.add(() -> Future.succeededFuture(IneffectiveSettings.between(before, after)));
         looks.add(new NarrowedSubscriptions(shards).between(before, after));
         List<AccessLoss> losses = AccessLoss.ofKeys(before, after);
         return new Removal(before.name(), "", requester -> {
