@@ -84,6 +84,9 @@
 {{- if ne $class ($storage.className | default "" | trimPrefix "-") }}
 {{- $cause := printf "Kubernetes does not let an upgrade change the class '%s'" $class }}
 {{- $section := ternary "Restore a backup" "Change the storage class" (empty (include "sluice.isRedundant" .root)) }}
+{{- if not (.live.status).readyReplicas }}
+{{- $section = printf "Correct a first installation' if the claims are Pending, and otherwise '%s" $section }}
+{{- end }}
 {{- fail (printf "storage.className: %s; keep it, or follow '%s' in %s" $cause $section $steps) }}
 {{- end }}
 {{- end }}

@@ -13,12 +13,21 @@ templates must work without these values.
 {{ include "sluice.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end }}
 
-{{/* The labels and annotations of a resource. Takes root, and optionally further labels and annotations. */}}
+{{/* A label cannot contain the "+" that Flux appends to a chart's version. */}}
+{{- define "sluice.chartLabel" -}}
+{{- $chart := printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 -}}
+helm.sh/chart: {{ regexReplaceAll "[-_.]+$" $chart "" }}
+{{- end }}
+
+{{/*
+The labels and annotations of a resource. Takes root, and optionally further labels and annotations. With isNode, it
+omits the chart's version, so that a new version alone restarts no node.
+*/}}
 {{- define "sluice.metadata" -}}
-{{- $labels := list (include "sluice.labels" .root | fromYaml) .root.Values.commonLabels .labels -}}
+{{- $chart := ternary (dict) (include "sluice.chartLabel" .root | fromYaml) (not (empty .isNode)) }}
+{{- $labels := list (include "sluice.labels" .root | fromYaml) $chart .root.Values.commonLabels .labels -}}
 labels: {{- include "sluice.texts" $labels | nindent 2 }}
 {{- with include "sluice.texts" (list .root.Values.commonAnnotations .annotations) | fromYaml }}
 annotations: {{- toYaml . | nindent 2 }}

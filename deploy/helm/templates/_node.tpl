@@ -8,7 +8,8 @@
 {{- end }}
 {{- $annotations = include "sluice.texts" (list $annotations .Values.podAnnotations) | fromYaml -}}
 metadata:
-  {{- include "sluice.metadata" (dict "root" . "labels" .Values.podLabels "annotations" $annotations) | nindent 2 }}
+  {{- $metadata := dict "root" . "isNode" true "labels" .Values.podLabels "annotations" $annotations }}
+  {{- include "sluice.metadata" $metadata | nindent 2 }}
 spec:
   {{- include "sluice.podFields" . | nindent 2 }}
   automountServiceAccountToken: false

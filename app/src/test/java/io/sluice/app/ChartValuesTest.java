@@ -91,6 +91,22 @@ class ChartValuesTest {
     }
 
     @Test
+    void aChartVersionFromFluxIsAValidLabelAndRestartsNoNode() throws Exception {
+        Path copy = dir.resolve("chart");
+        copyChart(copy);
+        Path file = copy.resolve("Chart.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst("(?m)^version: .*", "version: 9.0.0+5296851e"));
+
+        assertThat(new Chart(copy, dir).render("{}"))
+                .contains("sluice-9.0.0_5296851e")
+                .contains(chart.render("{}")
+                        .lines()
+                        .filter(line -> line.contains("sluice/pod-checksum"))
+                        .findAny()
+                        .orElseThrow());
+    }
+
+    @Test
     void placementAndSecurityReachEveryPod() throws Exception {
         List<JsonObject> pods = pods(ALL_JOBS + """
             nodeSelector: {fast: true}
