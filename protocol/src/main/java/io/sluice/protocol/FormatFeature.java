@@ -225,7 +225,9 @@ public enum FormatFeature {
     /** A stream that has selectors from its time as a topic takes routed messages one by one, as a topic does. */
     ROUTED_STREAM_SELECTORS(6),
     /** A dead letter or delayed message whose selectors need too many steps does not block its outbox. */
-    COSTLY_OUTBOX_MESSAGES(6);
+    COSTLY_OUTBOX_MESSAGES(6),
+    /** A message that passes a dead-letter exchange again is not a duplicate of its earlier arrival. */
+    RETRIES_ARE_NOT_DUPLICATES(6);
 
     private final int since;
 

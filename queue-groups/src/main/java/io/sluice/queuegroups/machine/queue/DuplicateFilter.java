@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.DedupeId;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageHistory;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -26,6 +27,9 @@ import java.util.List;
  * again. While the tenant is at its limit of ids, messages with a new id are refused: removing an id early would let a
  * duplicate through.
  *
+ * <p>From format version 6 on, an id includes how often its message has passed a dead-letter exchange. So a retry that
+ * returns through such an exchange is not a duplicate of its own first arrival.
+ *
  * <p><em>Invariant:</em> the tenant's ledger counts the stored ids.
  */
 final class DuplicateFilter {
@@ -40,6 +44,9 @@ final class DuplicateFilter {
     private final DedupeId id;
 
     private final byte[] header;
+    /** How often the message whose id was read last has passed a dead-letter exchange. */
+    private long deathCount;
+
     private SeenIds seen = new SeenIds();
     private QueueDefinition definition;
 
@@ -81,7 +88,7 @@ final class DuplicateFilter {
                         return done;
                     }
                     if (hasId) {
-                        seen.add(id.high(), id.low(), context.nowMs());
+                        seen.add(id.high() + deathCount, id.low(), context.nowMs());
                         context.ledger().addDedupeIds(1);
                     }
                 }
@@ -106,6 +113,14 @@ final class DuplicateFilter {
 
     /** Reads the message's id, and returns whether it has one. From format version 2 on, an empty id counts as none. */
     private boolean readId(ByteBuffer entry, NewRun single) {
+        MessageHistory history = context.shard().has(FormatFeature.RETRIES_ARE_NOT_DUPLICATES)
+                ? MessageHistory.of(entry, single.offset())
+                : null;
+        deathCount = history == null
+                ? 0
+                : history.deaths().stream()
+                        .mapToLong(MessageHistory.Death::count)
+                        .sum();
         return id.read(entry, single.offset())
                 && (!context.shard().has(FormatFeature.EMPTY_DEDUPE_ID_IGNORED)
                         || entry.getInt(MessageFormat.headerPosition(entry, single.offset(), header)) > 0);
@@ -113,7 +128,7 @@ final class DuplicateFilter {
 
     /** Returns whether the id that {@link #readId} has read last is stored and has not expired. */
     private boolean isDuplicate() {
-        return seen.wasSeenAfter(id.high(), id.low(), expiryCutoffMs());
+        return seen.wasSeenAfter(id.high() + deathCount, id.low(), expiryCutoffMs());
     }
 
     /** Returns the time at or before which a stored id has expired. */
