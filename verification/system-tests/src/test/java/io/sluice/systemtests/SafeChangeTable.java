@@ -42,6 +42,7 @@ final class SafeChangeTable {
                   - {name: spill, maxMessages: 60, overflow: drop-oldest, deadLetterExchange: back}
                   - {name: sink}
                   - {name: fifo, labels: {sqs.ContentBasedDeduplication: 'true', sqs.VisibilityTimeout: '300'}}
+                  - {name: latest, form: stream, compact: true, maxAgeMs: 0}
                   - {name: records, form: stream, labels: {kafka.max.message.bytes: '1100000'}}
                   - name: news
                     form: topic
@@ -133,7 +134,7 @@ final class SafeChangeTable {
                 harmful("limit:shop/publish.bytesPerSecond", "rate reached", limit("publish.bytesPerSecond: 20")),
                 harmful("limit:shop/deliver.messagesPerSecond", "rate reached", limit("deliver.messagesPerSecond: 2")),
                 harmful("limit:shop/operations.perSecond", "to reconnect", limit("operations.perSecond: 1")),
-                harmful("limit:shop/queues", "the tenant has 21", OWN, "{queues: 3}"),
+                harmful("limit:shop/queues", "the tenant has 22", OWN, "{queues: 3}"),
                 harmful("limit:shop/groups", "the tenant has 3", limit("groups: 2")),
                 harmful("plan:gold/storageBytes", "tenant shop: limit storageBytes", "1GB", "1"),
                 harmful(
@@ -180,6 +181,7 @@ final class SafeChangeTable {
                 harmful(orders, "stop or delay", option("orders", "delayMs: 1h")),
                 harmful(backlog, "backlog reached 100", "maxMessages: 100000", "maxMessages: 100"),
                 harmful("queue:shop/amqp/full", "drop-oldest with the new queue type", option("full", "form: topic")),
+                harmful("queue:shop/amqp/latest", "only compacted now", "maxAgeMs: 0}", "maxAgeMs: 7d}"),
                 harmful(ledger, "order of deliveries", "ledger, orderByKey: true", "ledger"),
                 harmful(ledger, "duplicate detection", ", dedupeHeader: id", ""),
                 harmful(ledger, "duplicate detection", option("ledger", "dedupeWindowMs: 300")),
@@ -251,6 +253,12 @@ final class SafeChangeTable {
                         "{kafka.max",
                         "{kafka.retention.ms: '2592000000', kafka.max"),
                 harmless("matches '>', '+' and ',' only as text", "{billing: '#',", "{billing: '#', nats: 'orders.>',"),
+                harmless(
+                        "policy amqp/split",
+                        "^mail$",
+                        "^none$",
+                        POLICIES,
+                        POLICIES + "      - {name: split, pattern: ^mail$, definition: {dead-letter-exchange: dlx}}\n"),
                 harmless("team", "team: a", "team: b"),
                 harmless("order.#", "key: order.created", "key: 'order.#'"),
                 harmless("zone=eu", "zone: eu, kind: new", "zone: eu"),

@@ -66,6 +66,7 @@ class SafeChangesIT {
                 "amqp/orders",
                 "amqp/backlog",
                 "amqp/full",
+                "amqp/latest",
                 "amqp/ledger",
                 "amqp/jobs",
                 "amqp/mail",
@@ -204,6 +205,16 @@ class SafeChangesIT {
                 "limitRules: [" + rule.formatted("q") + ", " + rule.formatted("new") + "]", ", {name: new}");
         Eventually.holds(() -> apply(0, text, "--dry-run").contains("! "), () -> "the rule is not judged");
         assertThat(apply(1, text, "--safe")).contains("queue:g/q", "nothing was changed");
+    }
+
+    @Test
+    void aQueueThatLosesItsPolicyToAnUnsupportedKeyGetsAWarning(Tenant tenant) throws Exception {
+        String file = "tenant: " + tenant.name() + "\nplan: unlimited\ngroups: [{name: g, queues: [{name: q}],"
+                + " policies: [{name: cap, pattern: q, definition: {max-length: 100000%s}}]}]";
+        cli = new Cli(dir, node.local(), tenant.name(), tenant.key());
+        apply(0, file.formatted(""), "");
+        assertThat(apply(0, file.formatted(", max-age: 7D"), "--safe --dry-run"))
+                .contains("the loss of policy cap", "check max-age");
     }
 
     private static void publish(Tenant tenant, String queue) throws Exception {

@@ -139,8 +139,11 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         return before.get(QueueOption.FORM) != after.get(QueueOption.FORM);
     }
 
+    /** Returns whether the option belongs to a feature that is off before or after the change. */
     private boolean isUnused() {
-        return option == QueueOption.MAX_PRIORITY && !before.get(QueueOption.PRIORITY);
+        return option == QueueOption.MAX_PRIORITY && !before.get(QueueOption.PRIORITY)
+                || option == QueueOption.TTL_RULE
+                        && (before.get(QueueOption.TTL_MS) == 0) != (after.get(QueueOption.TTL_MS) == 0);
     }
 
     /** A rule of the length limits matters only where a limit exists, and not if it makes room or keeps more. */
@@ -173,7 +176,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     String describe() {
-        String cause = option == QueueOption.OVERFLOW && changesType() ? " with the new queue type" : "";
+        String cause = option == QueueOption.OVERFLOW && changesType()
+                ? " with the new queue type, unless you declare overflow,"
+                : "";
         return option + " from " + text(before) + " to " + text(after) + cause;
     }
 
@@ -254,7 +259,13 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         if (!use.hasRoute || !Forwarding.EXPIRED.isSetIn(after)) {
             found = found.or(use.ofFallbackTime(lifeMs));
         }
-        if (lifeMs < MINUTE_MS) {
+        if (option == QueueOption.MAX_AGE_MS
+                && before.get(QueueOption.MAX_AGE_MS) == 0
+                && before.get(QueueOption.COMPACT)
+                && after.get(QueueOption.COMPACT)) {
+            return found.or(Judgement.harmful("the stream is only compacted now, and would then also lose the last"
+                    + " value of each message key that is not updated for " + lifeMs + " ms"));
+        } else if (lifeMs < MINUTE_MS) {
             return found.or(Judgement.harmful("the queue is in use, and its messages would expire after only " + lifeMs
                     + " ms; waits below a minute are not recorded"));
         } else if (lifeMs < UsePage.WINDOW_MS && use.restarted && use.load.max(QueueLoad.Partition::unrecorded) > 0) {

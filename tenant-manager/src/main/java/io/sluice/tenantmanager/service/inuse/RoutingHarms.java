@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -192,15 +193,41 @@ public final class RoutingHarms {
             QueueOptions own = subject.assumed.in(subject.group).queues().getOrDefault(queue.name(), queue.options());
             PolicySpec old = before.choose(queue, own);
             PolicySpec next = after.choose(queue, own);
+            List<QueueHarms.Other> others = new ArrayList<>(unsupportedKeys(old, next));
+            if (LocalQueueIds.isLocal(queue.id())) {
+                others.addAll(expiry(old, next));
+            }
             changed.add(QueueHarms.Changed.of(
-                    parts,
-                    old == null ? own : old.over(own),
-                    next == null ? own : next.over(own),
-                    LocalQueueIds.isLocal(queue.id()) ? expiry(old, next) : List.of(),
-                    routing));
+                    parts, old == null ? own : old.over(own), next == null ? own : next.over(own), others, routing));
         }
         changed.removeIf(QueueHarms.Changed::isEmpty);
         return changed;
+    }
+
+    /** Warns if a queue loses its policy only because the policy has got a key that the queue's type lacks. */
+    private List<QueueHarms.Other> unsupportedKeys(@Nullable PolicySpec old, @Nullable PolicySpec next) {
+        if (old == null
+                || !(subject.change instanceof RoutingChange.PutPolicy put)
+                || !put.policy().name().equals(old.name())
+                || !put.policy().pattern().equals(old.pattern())
+                || !put.policy().applyTo().equals(old.applyTo())
+                || put.policy().priority() != old.priority()
+                || next != null && next.name().equals(old.name())) {
+            return List.of();
+        }
+        String keys = put.policy().definition().keySet().stream()
+                .filter(key -> !old.definition().containsKey(key))
+                .collect(Collectors.joining(", "));
+        return List.of(new QueueHarms.Other(
+                new HarmRule(
+                        Scope.POLICY,
+                        "definition",
+                        HarmRule.Direction.ANY,
+                        HarmRule.Harm.UNGUARDS,
+                        HarmRule.Check.WARNING),
+                "the loss of policy " + old.name(),
+                use -> Judgement.warning(
+                        "a policy applies only if the queue's type supports all its keys; check " + keys)));
     }
 
     private static List<QueueHarms.Other> expiry(@Nullable PolicySpec before, @Nullable PolicySpec after) {
