@@ -2,15 +2,14 @@ package io.sluice.cli.definitions;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
-import io.sluice.protocol.NamePattern;
 import io.sluice.protocol.PolicySpec;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A policy in a file, with the fields and defaults of the admin API. */
 record DeclaredPolicy(String name, String pattern, String applyTo, int priority, Map<String, String> definition) {
@@ -28,24 +27,29 @@ record DeclaredPolicy(String name, String pattern, String applyTo, int priority,
         definition = new TreeMap<>(Map.copyOf(definition));
     }
 
+    /**
+     * Returns the new and changed policies, {@linkplain #STRONGEST_FIRST strongest first}. Among neighbours with the
+     * same definition, the new ones come first: they may take queues over, and it does not matter which one applies.
+     */
+    static List<DeclaredPolicy> changesInOrder(Collection<DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now) {
+        List<DeclaredPolicy> ordered = new ArrayList<>();
+        for (DeclaredPolicy each : wanted.stream().sorted(STRONGEST_FIRST).toList()) {
+            int at = ordered.size();
+            while (!now.containsKey(each.name)
+                    && at > 0
+                    && now.containsKey(ordered.get(at - 1).name)
+                    && ordered.get(at - 1).definition.equals(each.definition)) {
+                at--;
+            }
+            if (!each.equals(now.get(each.name))) {
+                ordered.add(at, each);
+            }
+        }
+        return ordered;
+    }
+
     PolicySpec spec() {
         return new PolicySpec(name, pattern, applyTo, priority, definition);
-    }
-
-    /** Returns whether this valid policy matches fewer of these names than before, and no further one. */
-    boolean onlyNarrows(@Nullable DeclaredPolicy before, Set<String> names) {
-        if (before == null
-                || priority != before.priority
-                || !before.spec().targets().containsAll(spec().targets())) {
-            return false;
-        }
-        Set<String> matched = matches(names);
-        Set<String> matchedBefore = before.matches(names);
-        return matchedBefore.containsAll(matched) && matched.size() < matchedBefore.size();
-    }
-
-    private Set<String> matches(Set<String> names) {
-        return names.stream().filter(NamePattern.compile(pattern)::isFoundIn).collect(Collectors.toSet());
     }
 
     /** Only for a valid one. */

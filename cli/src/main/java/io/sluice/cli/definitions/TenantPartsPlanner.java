@@ -8,7 +8,6 @@ import io.sluice.cli.definitions.ApplyPlanner.Step;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.protocol.RabbitArguments;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -140,11 +139,8 @@ final class TenantPartsPlanner {
         added.forEach(each -> create(group, "bindings", each.describe(group), each));
         Assumptions.routesOf(added)
                 .forEach(each -> earlier.withArray("bindings").add(AdminApi.JSON.<JsonNode>valueToTree(each)));
-        Set<String> names = new HashSet<>(wanted.exchanges().keySet());
-        ApplyPlanner.byName(document.path("queues"))
-                .forEach((name, queue) -> names.add(queue.path("alias").asText(name)));
         Runnable policies =
-                () -> policies(earlier, names, wanted.policies(), now.policies(), prune && document.has("policies"));
+                () -> policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
         if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
             releaseAround(policies, held, earlier, prune);
         } else {
@@ -265,35 +261,17 @@ final class TenantPartsPlanner {
         return names;
     }
 
-    /**
-     * Plans the changes of a group's policies.
-     *
-     * @param earlier the planned changes of the group, to which it adds its own
-     * @param names the names of the group's declared queues and exchanges
-     */
+    /** @param earlier the planned changes of the group, to which it adds its own */
     private void policies(
-            ObjectNode earlier,
-            Set<String> names,
-            Map<String, DeclaredPolicy> wanted,
-            Map<String, DeclaredPolicy> now,
-            boolean prune) {
+            ObjectNode earlier, Map<String, DeclaredPolicy> wanted, Map<String, DeclaredPolicy> now, boolean prune) {
         String group = earlier.path("name").asText();
         String path = AdminApi.groupPath(tenant, group, "policies");
         boolean exists = exists(group);
-        Set<String> narrowed = wanted.values().stream()
-                .filter(each -> each.onlyNarrows(now.get(each.name()), names))
-                .map(DeclaredPolicy::name)
-                .collect(Collectors.toSet());
-        // A narrowed policy keeps its queues until the policies that take some of them exist.
-        wanted.values().stream()
-                .filter(each -> !each.equals(now.get(each.name())))
-                .sorted(Comparator.comparing((DeclaredPolicy each) -> narrowed.contains(each.name()))
-                        .thenComparing(DeclaredPolicy.STRONGEST_FIRST))
-                .forEachOrdered(each -> {
-                    ObjectNode change = preview("policy " + group + "/" + each.name(), now.get(each.name()), each);
-                    steps.add(requests.post(tenant, change, path, each.toJson(), exists ? earlier : null));
-                    earlier.withArray("policies").add(each.toJson());
-                });
+        DeclaredPolicy.changesInOrder(wanted.values(), now).forEach(each -> {
+            ObjectNode change = preview("policy " + group + "/" + each.name(), now.get(each.name()), each);
+            steps.add(requests.post(tenant, change, path, each.toJson(), exists ? earlier : null));
+            earlier.withArray("policies").add(each.toJson());
+        });
         now.values().stream()
                 .filter(each -> prune && !wanted.containsKey(each.name()))
                 .sorted(DeclaredPolicy.STRONGEST_FIRST.reversed())
