@@ -46,10 +46,9 @@ public final class BacklogQueries {
 
     private final GroupMachine group;
     private final Set<Long> deadLetterQueueIds = new LinkedHashSet<>();
-    /** The dead-letter routing keys for the default exchange, each of which names a queue. */
-    private final Set<String> deadLetterKeys = new LinkedHashSet<>();
-    /** The dead-letter routing keys by dead-letter exchange. An empty key stands for a message's own key. */
-    private final Map<String, Set<String>> keysByExchange = new LinkedHashMap<>();
+    private final ExchangeRoutes failures = new ExchangeRoutes();
+    /** The routes of the queues that {@linkplain #onlyDelays only delay}, and have passed a message on. */
+    private final ExchangeRoutes delays = new ExchangeRoutes();
 
     private boolean hasAllRoutes;
     private long lastScannedQueueId = Long.MIN_VALUE;
@@ -147,9 +146,7 @@ public final class BacklogQueries {
             } else {
                 lastScannedQueueId = next.definition().queueId();
                 scannedCount++;
-                if (!onlyDelays(next)) {
-                    recordRoute(next.definition());
-                }
+                recordRoute(next);
             }
         }
         return hasAllRoutes;
@@ -225,6 +222,7 @@ public final class BacklogQueries {
         }
         QueueStats stats = queue.stats();
         return stats.consumers() + stats.unacked() + stats.consumed() == 0
+                && !queue.totals().sawOtherThanExpiry()
                 && named(queue, "", 1).isEmpty();
     }
 
@@ -248,39 +246,59 @@ public final class BacklogQueries {
         }
         return queue.role().kind() == QueueRole.Kind.DEAD_LETTERS
                 || deadLetterQueueIds.contains(queue.queueId())
-                || (stats.consumed() == 0 && !keysByExchange.isEmpty() && mayReceiveFromDeadLetterExchange(queue));
+                || (stats.consumed() == 0 && failures.mayReach(queue) && !delays.mayReach(queue));
     }
 
-    /** Whether a dead-letter routing key names the queue, or a binding of the queue may match dead letters. */
-    private boolean mayReceiveFromDeadLetterExchange(QueueDefinition queue) {
-        return deadLetterKeys.contains(queue.name())
-                || deadLetterKeys.contains(queue.options().get(QueueOption.ALIAS))
-                || group.queues().exchanges().anyBindingOf(queue.queueId(), MAX_BINDINGS, this::matchesDeadLetters);
-    }
-
-    /**
-     * Whether the binding may match dead letters. This is an estimate: a key with a wildcard always counts as a match.
-     */
-    private boolean matchesDeadLetters(BindingSpec binding) {
-        scannedCount++;
-        Set<String> keys = keysByExchange.get(binding.source());
-        String key = binding.key();
-        return keys != null
-                && (keys.contains("") || keys.contains(key) || key.isEmpty() || key.contains("#") || key.contains("*"));
-    }
-
-    private void recordRoute(QueueDefinition source) {
+    private void recordRoute(Queue queue) {
+        QueueDefinition source = queue.definition();
         if (source.hasDeadLetterQueue()) {
             deadLetterQueueIds.add(source.deadLetterQueueId());
-        } else if (source.hasDeadLetterExchange()) {
+        } else if (source.hasDeadLetterExchange() && !onlyDelays(queue)) {
+            failures.add(source);
+        } else if (source.hasDeadLetterExchange()
+                && !source.isDelayQueue()
+                && queue.stats().counters().deadLettered() > 0) {
+            delays.add(source);
+        }
+    }
+
+    /** The dead-letter exchanges and routing keys of some queues. */
+    private final class ExchangeRoutes {
+        /** The routing keys for the default exchange, each of which names a queue. */
+        private final Set<String> queueNames = new LinkedHashSet<>();
+        /** An empty key stands for a message's own key. */
+        private final Map<String, Set<String>> keysByExchange = new LinkedHashMap<>();
+
+        void add(QueueDefinition source) {
             String exchange = source.options().get(QueueOption.DEAD_LETTER_EXCHANGE);
             String key = source.options().get(QueueOption.DEAD_LETTER_KEY);
             keysByExchange
                     .computeIfAbsent(exchange, any -> new LinkedHashSet<>())
                     .add(key);
             if (exchange.equals(ExchangeSpec.DEFAULT_NAME) && !key.isEmpty()) {
-                deadLetterKeys.add(key);
+                queueNames.add(key);
             }
+        }
+
+        /** Whether a routing key names the queue, or a binding of the queue may match dead letters. */
+        boolean mayReach(QueueDefinition queue) {
+            return !keysByExchange.isEmpty()
+                    && (queueNames.contains(queue.name())
+                            || queueNames.contains(queue.options().get(QueueOption.ALIAS))
+                            || group.queues().exchanges().anyBindingOf(queue.queueId(), MAX_BINDINGS, this::matches));
+        }
+
+        /** This is an estimate: a key with a wildcard always counts as a match. */
+        private boolean matches(BindingSpec binding) {
+            scannedCount++;
+            Set<String> keys = keysByExchange.get(binding.source());
+            String key = binding.key();
+            return keys != null
+                    && (keys.contains("")
+                            || keys.contains(key)
+                            || key.isEmpty()
+                            || key.contains("#")
+                            || key.contains("*"));
         }
     }
 }

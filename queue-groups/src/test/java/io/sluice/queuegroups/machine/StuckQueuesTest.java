@@ -499,6 +499,29 @@ final class StuckQueuesTest {
     }
 
     @Test
+    void aSharedDeadLetterQueueNeedsAConsumerOnceMessagesOfAnUnconsumedQueueExpireIntoIt() {
+        RoutedGroup group = new RoutedGroup().raised();
+        h = group.home();
+        for (long id : List.of(10L, 11L)) {
+            group.queue(id, Map.of("x-message-ttl", 60_000, "x-dead-letter-exchange", "amq.direct"));
+            group.bind("amq.fanout", id, "");
+        }
+        group.queue(12, Map.of());
+        group.bind("amq.direct", 12, "");
+        group.publish("amq.fanout", Harness.plain(1, 1));
+        walk();
+        group.drain(11, SettleCommand.Outcome.DISCARD);
+        group.forward();
+        assertThat(having("new_dead_letters", 50)).containsExactly("q11");
+        assertThat(having("unattended", 50)).isEmpty();
+
+        group.pass(61_000);
+        group.forward();
+
+        assertThat(having("unattended", 50)).containsExactly("q12");
+    }
+
+    @Test
     void aQueueIsAttendedWhilePullReceiversFinishItsMessagesButNotWhileTheyExpire() {
         queue(10, Map.of());
         queue(11, Map.of("ttlMs", 1_000L));

@@ -59,6 +59,9 @@ public final class QueueTotals {
     private long leftCount;
     private long lastUseMs;
     private long deadLetteredCount;
+    /** Only for metrics, and not replicated. */
+    private boolean sawOtherThanExpiry;
+
     private long deadLettersRefusedCount;
     private final long[] droppedCounts = new long[DropReason.values().length];
 
@@ -290,6 +293,7 @@ public final class QueueTotals {
     public void deadLetterToExchange(Run run, DeadLetterReason reason) {
         emitDeparture(run, true, reason.name());
         Objects.requireNonNull(onDeadLetter).accept(run, reason);
+        sawOtherThanExpiry |= reason != DeadLetterReason.EXPIRED;
         countDeadLetters(run.count());
         release(run);
     }
@@ -362,6 +366,11 @@ public final class QueueTotals {
                     count,
                     Long::sum);
         }
+    }
+
+    /** Returns whether this replica has seen a message go to the dead-letter exchange before it expired. */
+    public boolean sawOtherThanExpiry() {
+        return sawOtherThanExpiry;
     }
 
     public void countFullRejection() {
