@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads from messages the id by which repeats are found: the value of a header, together with the key where that is the
@@ -39,6 +40,15 @@ public final class DedupeId {
      * @return false where the message has no such header
      */
     public boolean read(ByteBuffer messages, int position) {
+        return read(messages, position, null);
+    }
+
+    /**
+     * As {@link #read(ByteBuffer, int)}, but each retry of a message gets an id of its own.
+     *
+     * @param history the message's history, or null. It does not count if the message has only been passed on
+     */
+    public boolean read(ByteBuffer messages, int position, @Nullable MessageHistory history) {
         int value = MessageFormat.headerPosition(messages, position, header);
         if (value < 0) {
             return false;
@@ -48,12 +58,32 @@ public final class DedupeId {
             update(messages, key, 2 + (messages.getShort(key) & 0xFFFF));
         }
         update(messages, value, 4 + messages.getInt(value));
+        if (history != null && history.deaths().stream().anyMatch(DedupeId::isFailureOrRepeat)) {
+            // A dead-letter exchange may give all messages the same key.
+            update(scope == DedupeScope.KEY ? history.first().keys().toString() : "", 0);
+            history.deaths().forEach(death -> update(death.queue(), death.count()));
+        }
         try {
             digest.digest(hash, 0, hash.length);
         } catch (DigestException e) {
             throw new IllegalStateException("32 bytes hold a SHA-256", e);
         }
         return true;
+    }
+
+    private static boolean isFailureOrRepeat(MessageHistory.Death death) {
+        return death.count() > 1
+                || death.reason() == DeadLetterReason.DISCARDED
+                || death.reason() == DeadLetterReason.FAILED;
+    }
+
+    private void update(String text, long number) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        digest.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(number)
+                .putInt(bytes.length)
+                .flip());
+        digest.update(bytes);
     }
 
     /** With its length field, so that a key and an id never run into each other. */

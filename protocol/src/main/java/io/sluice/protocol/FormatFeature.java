@@ -226,7 +226,7 @@ public enum FormatFeature {
     ROUTED_STREAM_SELECTORS(6),
     /** A dead letter or delayed message whose selectors need too many steps does not block its outbox. */
     COSTLY_OUTBOX_MESSAGES(6),
-    /** A message that passes a dead-letter exchange again is not a duplicate of its earlier arrival. */
+    /** Deduplication drops neither a retry from a dead-letter exchange, nor a value that a refill publishes. */
     RETRIES_ARE_NOT_DUPLICATES(6);
 
     private final int since;

@@ -3,7 +3,9 @@ package io.sluice.queuegroups.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.QueueOption;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RabbitArguments;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,71 @@ final class DeduplicatedRetriesTest {
         publishTwice(WORK);
 
         assertThat(group.drain(WORK, Outcome.ACK)).containsExactly(1L);
+    }
+
+    @Test
+    void formatFiveDropsTheRetryAsItsOtherReplicasDo() {
+        group.shards.shards.forEach(shard -> shard.apply(new RaiseVersionCommand(5).forShard()));
+        define(false);
+        publishTwice(WORK);
+        assertThat(group.drain(WORK, Outcome.DISCARD)).containsExactly(1L);
+
+        endTheDelay();
+
+        assertThat(group.drain(WORK, Outcome.ACK)).isEmpty();
+    }
+
+    @Test
+    void theFailuresOfOneMessageInTwoQueuesAreBothStored() {
+        group.raised();
+        queue(12, true, Map.of());
+        for (long id : List.of(WORK, WAIT)) {
+            queue(id, false, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q12"));
+            group.bind("amq.fanout", id, "");
+        }
+        group.publish("amq.fanout", List.of(new Messages.Spec(1).withHeader("order-1")));
+
+        group.drain(WORK, Outcome.DISCARD);
+        group.drain(WAIT, Outcome.DISCARD);
+        group.forward();
+
+        assertThat(group.drain(12, Outcome.ACK)).containsExactly(1L, 1L);
+    }
+
+    @Test
+    void theRetriesOfTwoKeysStayApartUnderOneDeadLetterKey() {
+        group.raised();
+        define(false);
+        QueueOptions options = RabbitArguments.of(
+                        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q11"))
+                .options();
+        group.shards.queue(
+                Harness.GROUP, WORK, options.with(Map.of("dedupeHeader", Messages.HEADER, "dedupeScope", "key")));
+        group.bind("amq.fanout", WORK, "");
+        group.publish("amq.fanout", List.of(message(1, "a"), message(2, "b")));
+        assertThat(group.drain(WORK, Outcome.DISCARD)).containsExactly(1L, 2L);
+
+        endTheDelay();
+
+        assertThat(group.drain(WORK, Outcome.ACK)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aStateQueueKeepsAllValuesWhenItBecomesAQueueThatDeduplicates() {
+        group.raised();
+        group.shards.queue(Harness.GROUP, WORK, QueueOptions.DEFAULT.with(Map.of("form", "state")));
+        group.bind("amq.fanout", WORK, "");
+        assertThat(group.publish("amq.fanout", List.of(message(1, "a"), message(2, "b"))))
+                .containsExactly("OK", "OK");
+
+        queue(WORK, true, Map.of());
+        endTheDelay();
+
+        assertThat(group.drain(WORK, Outcome.ACK)).containsExactlyInAnyOrder(1L, 2L);
+    }
+
+    private static Messages.Spec message(long id, String key) {
+        return new Messages.Spec(id).withKey(key).withHeader("order-1");
     }
 
     @Test

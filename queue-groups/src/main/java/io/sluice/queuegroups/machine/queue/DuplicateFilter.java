@@ -27,8 +27,8 @@ import java.util.List;
  * again. While the tenant is at its limit of ids, messages with a new id are refused: removing an id early would let a
  * duplicate through.
  *
- * <p>From format version 6 on, an id includes how often its message has passed a dead-letter exchange. So a retry that
- * returns through such an exchange is not a duplicate of its own first arrival.
+ * <p>From format version 6 on, the id of a message that has failed includes its way through dead-letter exchanges. So a
+ * retry that returns through such an exchange is not a duplicate of its own first arrival.
  *
  * <p><em>Invariant:</em> the tenant's ledger counts the stored ids.
  */
@@ -44,9 +44,6 @@ final class DuplicateFilter {
     private final DedupeId id;
 
     private final byte[] header;
-    /** How often the message whose id was read last has passed a dead-letter exchange. */
-    private long deathCount;
-
     private SeenIds seen = new SeenIds();
     private QueueDefinition definition;
 
@@ -88,7 +85,7 @@ final class DuplicateFilter {
                         return done;
                     }
                     if (hasId) {
-                        seen.add(id.high() + deathCount, id.low(), context.nowMs());
+                        seen.add(id.high(), id.low(), context.nowMs());
                         context.ledger().addDedupeIds(1);
                     }
                 }
@@ -113,22 +110,15 @@ final class DuplicateFilter {
 
     /** Reads the message's id, and returns whether it has one. From format version 2 on, an empty id counts as none. */
     private boolean readId(ByteBuffer entry, NewRun single) {
-        MessageHistory history = context.shard().has(FormatFeature.RETRIES_ARE_NOT_DUPLICATES)
-                ? MessageHistory.of(entry, single.offset())
-                : null;
-        deathCount = history == null
-                ? 0
-                : history.deaths().stream()
-                        .mapToLong(MessageHistory.Death::count)
-                        .sum();
-        return id.read(entry, single.offset())
+        boolean readsHistory = context.shard().has(FormatFeature.RETRIES_ARE_NOT_DUPLICATES);
+        return id.read(entry, single.offset(), readsHistory ? MessageHistory.of(entry, single.offset()) : null)
                 && (!context.shard().has(FormatFeature.EMPTY_DEDUPE_ID_IGNORED)
                         || entry.getInt(MessageFormat.headerPosition(entry, single.offset(), header)) > 0);
     }
 
     /** Returns whether the id that {@link #readId} has read last is stored and has not expired. */
     private boolean isDuplicate() {
-        return seen.wasSeenAfter(id.high() + deathCount, id.low(), expiryCutoffMs());
+        return seen.wasSeenAfter(id.high(), id.low(), expiryCutoffMs());
     }
 
     /** Returns the time at or before which a stored id has expired. */

@@ -181,6 +181,7 @@ public final class Inboxes {
             // A value of a state queue has no TTL and no delay of its own, even if the message's fields have them.
             newRuns.replaceAll(each -> new NewRun(each.offset(), each.run().withTimes(context.nowMs(), Run.NEVER), 0));
         }
+        boolean keepsAll = inherited > 0 && context.shard().has(FormatFeature.RETRIES_ARE_NOT_DUPLICATES);
         long accepted = queue.totals().acceptedCount();
         int stored = storeOrDrop(
                 queue,
@@ -188,7 +189,9 @@ public final class Inboxes {
                 entry,
                 some -> queue instanceof StateQueue state
                         ? state.refill(some, entry, allDeletions)
-                        : queues.deduplication().offer(queue, some, entry));
+                        : keepsAll
+                                ? queue.offer(some, entry)
+                                : queues.deduplication().offer(queue, some, entry));
         // Restore the count of accepted messages: these were already counted when they were confirmed.
         queue.totals().countAccepted((int) (accepted - queue.totals().acceptedCount()));
         queues.outboxes().release(forward.queueId(), forward.firstPosition() + stored);
