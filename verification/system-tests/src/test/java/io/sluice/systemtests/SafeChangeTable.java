@@ -227,6 +227,23 @@ final class SafeChangeTable {
                 harmless("deadLetterKey", deadLetters("events", "unbound")));
     }
 
+    private static List<Change> harmlessMigrations() {
+        return List.of(
+                harmless("work to topic", option("full", "form: topic, overflow: reject")),
+                harmless(
+                        "has no effect, since the queue's options decide: set maxAgeMs",
+                        "{kafka.max",
+                        "{kafka.retention.ms: '2592000000', kafka.max"),
+                harmless("matches '>', '+' and ',' only as text", "{billing: '#',", "{billing: '#', nats: 'orders.>',"),
+                harmless(
+                        "policy amqp/split",
+                        "^mail$",
+                        "^none$",
+                        POLICIES,
+                        POLICIES
+                                + "      - {name: split, pattern: ^mail$, definition: {dead-letter-exchange: dlx}}\n"));
+    }
+
     private static List<Change> harmlessChanges() {
         String viaTopic = "{source: amq.direct, destination: hub, toExchange: true, key: order.paid}\n"
                 + "      - {source: hub, destination: orders, key: 'order.#'}";
@@ -247,18 +264,6 @@ final class SafeChangeTable {
                 harmless("ackTimeoutMs", option("orders", "ackTimeoutMs: 30m")),
                 harmless("maxAgeMs", "7d", "30d"),
                 harmless("ttlMs", "idle, orderByKey: true", "idle, ttlMs: 60, maxMessages: 1"),
-                harmless("work to topic", option("full", "form: topic, overflow: reject")),
-                harmless(
-                        "has no effect, since the queue's options decide: set maxAgeMs",
-                        "{kafka.max",
-                        "{kafka.retention.ms: '2592000000', kafka.max"),
-                harmless("matches '>', '+' and ',' only as text", "{billing: '#',", "{billing: '#', nats: 'orders.>',"),
-                harmless(
-                        "policy amqp/split",
-                        "^mail$",
-                        "^none$",
-                        POLICIES,
-                        POLICIES + "      - {name: split, pattern: ^mail$, definition: {dead-letter-exchange: dlx}}\n"),
                 harmless("team", "team: a", "team: b"),
                 harmless("order.#", "key: order.created", "key: 'order.#'"),
                 harmless("zone=eu", "zone: eu, kind: new", "zone: eu"),
@@ -338,6 +343,7 @@ final class SafeChangeTable {
                         harmfulOptions(),
                         harmfulToRoles(),
                         deadLetterKeys(),
+                        harmlessMigrations(),
                         harmlessChanges(),
                         harmlessMoves(),
                         harmlessToRoles())

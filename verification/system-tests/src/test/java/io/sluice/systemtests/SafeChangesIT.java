@@ -19,6 +19,7 @@ import io.vertx.core.json.JsonArray;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -186,6 +187,11 @@ class SafeChangesIT {
             assertThat(apply(1, file.formatted("", "", expiry.formatted(2)), "--safe"))
                     .contains("expires from none to 2 ms can drop stored messages", "after only 2 ms");
             apply(0, file.formatted("", "", expiry.formatted(60_000)), "--safe");
+            Map<String, Object> delay =
+                    Map.of("x-message-ttl", 65_000, "x-dead-letter-exchange", "", "x-expires", 600_000);
+            channel.queueDeclare("retry", false, false, false, delay);
+            String early = "{name: idle, pattern: ^re, definition: {expires: 60000}}";
+            assertThat(apply(1, file.formatted("", "", early), "--safe")).contains("deleted before it passes");
         }
     }
 

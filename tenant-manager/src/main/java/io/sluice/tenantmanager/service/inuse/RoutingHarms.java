@@ -6,6 +6,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.PolicyKey;
 import io.sluice.protocol.PolicySpec;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -195,7 +196,7 @@ public final class RoutingHarms {
             PolicySpec next = after.choose(queue, own);
             List<QueueHarms.Other> others = new ArrayList<>(unsupportedKeys(old, next));
             if (LocalQueueIds.isLocal(queue.id())) {
-                others.addAll(expiry(old, next));
+                others.addAll(expiry(old, next, next == null ? own : next.over(own)));
             }
             changed.add(QueueHarms.Changed.of(
                     parts, old == null ? own : old.over(own), next == null ? own : next.over(own), others, routing));
@@ -230,7 +231,8 @@ public final class RoutingHarms {
                         "a policy applies only if the queue's type supports all its keys; check " + keys)));
     }
 
-    private static List<QueueHarms.Other> expiry(@Nullable PolicySpec before, @Nullable PolicySpec after) {
+    private static List<QueueHarms.Other> expiry(
+            @Nullable PolicySpec before, @Nullable PolicySpec after, QueueOptions options) {
         HarmRule rule = HarmTable.of(Scope.POLICY_KEY, PolicyKey.EXPIRES.label());
         long oldMs = before == null ? 0 : before.idleMs();
         long newMs = after == null ? 0 : after.idleMs();
@@ -238,11 +240,16 @@ public final class RoutingHarms {
         String change = "its policy's " + rule.name() + " from " + (oldMs == 0 ? "none" : oldMs + " ms") + " to "
                 + newMs + " ms";
         return rule.direction().covers(oldMs, newMs)
-                ? List.of(new QueueHarms.Other(rule, change, use -> judgeExpiry(newMs, use)))
+                ? List.of(new QueueHarms.Other(rule, change, use -> judgeExpiry(newMs, options, use)))
                 : List.of();
     }
 
-    private static Judgement judgeExpiry(long idleMs, OptionChange.Use use) {
+    private static Judgement judgeExpiry(long idleMs, QueueOptions options, OptionChange.Use use) {
+        long ttlMs = options.get(QueueOption.TTL_MS);
+        if (idleMs <= ttlMs && use.hasRoute() && use.load().onlyForwards(Forwarding.EXPIRED, options)) {
+            return Judgement.harmful("the queue has no consumers, and would be deleted before it passes its messages"
+                    + " on after " + ttlMs + " ms");
+        }
         UseFinding finding = use.finding();
         long messages = use.load().sum(QueueLoad.Partition::messages);
         if (finding == null && messages == 0) {
