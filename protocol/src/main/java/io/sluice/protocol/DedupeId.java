@@ -59,8 +59,10 @@ public final class DedupeId {
         }
         update(messages, value, 4 + messages.getInt(value));
         if (history != null && history.deaths().stream().anyMatch(DedupeId::isFailureOrRepeat)) {
-            // A dead-letter exchange may give all messages the same key.
-            update(scope == DedupeScope.KEY ? history.first().keys().toString() : "", 0);
+            // A dead-letter exchange may give all messages the same key, and an id may be reused after its window.
+            update(
+                    scope == DedupeScope.KEY ? history.first().keys().toString() : "",
+                    history.first().timeMs());
             history.deaths().forEach(death -> update(death.queue(), death.count()));
         }
         try {
