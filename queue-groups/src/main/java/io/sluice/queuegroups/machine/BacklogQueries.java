@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine;
 
 import io.sluice.protocol.BindingSpec;
+import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.QueueOption;
@@ -165,8 +166,7 @@ public final class BacklogQueries {
         if (queue == null) {
             return null;
         }
-        boolean parked = isPausedOrHasSubscriptions(queue)
-                || (lacksConsumer(stats) && needsNoConsumer(queue.definition(), stats));
+        boolean parked = isPausedOrHasSubscriptions(queue) || (lacksConsumer(stats) && needsNoConsumer(queue, stats));
         return new ConsumerBacklog(
                 null,
                 stats.ready(),
@@ -222,8 +222,13 @@ public final class BacklogQueries {
         }
         QueueStats stats = queue.stats();
         return stats.consumers() + stats.unacked() + stats.consumed() == 0
-                && !queue.totals().sawOtherThanExpiry()
+                && !hasJustFailed(queue)
                 && named(queue, "", 1).isEmpty();
+    }
+
+    private static boolean hasJustFailed(Queue queue) {
+        DeadLetterReason last = queue.totals().lastExchangeReason();
+        return last != null && last != DeadLetterReason.EXPIRED;
     }
 
     /**
@@ -237,16 +242,17 @@ public final class BacklogQueries {
      *       consumed from it. Such an exchange may also route delayed messages to ordinary queues.
      * </ul>
      */
-    private boolean needsNoConsumer(QueueDefinition queue, QueueStats stats) {
+    private boolean needsNoConsumer(Queue backlog, QueueStats stats) {
+        QueueDefinition queue = backlog.definition();
         if (queue.hasDeadLetterExchange()) {
-            return queue.ttl().ms() > 0 && stats.consumed() == 0;
+            return queue.ttl().ms() > 0 && stats.consumed() == 0 && !hasJustFailed(backlog);
         }
         if (queue.hasDeadLetterQueue()) {
             return false;
         }
         return queue.role().kind() == QueueRole.Kind.DEAD_LETTERS
                 || deadLetterQueueIds.contains(queue.queueId())
-                || (stats.consumed() == 0 && failures.mayReach(queue) && !delays.mayReach(queue));
+                || (stats.consumed() == 0 && failures.reaches(queue, true) && !delays.reaches(queue, false));
     }
 
     private void recordRoute(Queue queue) {
@@ -257,7 +263,7 @@ public final class BacklogQueries {
             failures.add(source);
         } else if (source.hasDeadLetterExchange()
                 && !source.isDelayQueue()
-                && queue.stats().counters().deadLettered() > 0) {
+                && queue.totals().lastExchangeReason() != null) {
             delays.add(source);
         }
     }
@@ -280,25 +286,29 @@ public final class BacklogQueries {
             }
         }
 
-        /** Whether a routing key names the queue, or a binding of the queue may match dead letters. */
-        boolean mayReach(QueueDefinition queue) {
+        /**
+         * Whether a routing key names the queue, or a binding of the queue matches dead letters.
+         *
+         * @param inDoubt whether a binding counts if the match depends on a wildcard or on the message
+         */
+        boolean reaches(QueueDefinition queue, boolean inDoubt) {
             return !keysByExchange.isEmpty()
                     && (queueNames.contains(queue.name())
                             || queueNames.contains(queue.options().get(QueueOption.ALIAS))
-                            || group.queues().exchanges().anyBindingOf(queue.queueId(), MAX_BINDINGS, this::matches));
+                            || group.queues()
+                                    .exchanges()
+                                    .anyBindingOf(queue.queueId(), MAX_BINDINGS, each -> matches(each, inDoubt)));
         }
 
-        /** This is an estimate: a key with a wildcard always counts as a match. */
-        private boolean matches(BindingSpec binding) {
+        private boolean matches(BindingSpec binding, boolean inDoubt) {
             scannedCount++;
             Set<String> keys = keysByExchange.get(binding.source());
             String key = binding.key();
             return keys != null
-                    && (keys.contains("")
-                            || keys.contains(key)
-                            || key.isEmpty()
-                            || key.contains("#")
-                            || key.contains("*"));
+                    && (keys.contains(key)
+                            || key.equals("#")
+                            || inDoubt
+                                    && (keys.contains("") || key.isEmpty() || key.contains("#") || key.contains("*")));
         }
     }
 }

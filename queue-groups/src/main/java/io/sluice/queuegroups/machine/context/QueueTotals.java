@@ -60,7 +60,7 @@ public final class QueueTotals {
     private long lastUseMs;
     private long deadLetteredCount;
     /** Only for metrics, and not replicated. */
-    private boolean sawOtherThanExpiry;
+    private @Nullable DeadLetterReason lastExchangeReason;
 
     private long deadLettersRefusedCount;
     private final long[] droppedCounts = new long[DropReason.values().length];
@@ -293,7 +293,7 @@ public final class QueueTotals {
     public void deadLetterToExchange(Run run, DeadLetterReason reason) {
         emitDeparture(run, true, reason.name());
         Objects.requireNonNull(onDeadLetter).accept(run, reason);
-        sawOtherThanExpiry |= reason != DeadLetterReason.EXPIRED;
+        lastExchangeReason = reason;
         countDeadLetters(run.count());
         release(run);
     }
@@ -368,9 +368,9 @@ public final class QueueTotals {
         }
     }
 
-    /** Returns whether this replica has seen a message go to the dead-letter exchange before it expired. */
-    public boolean sawOtherThanExpiry() {
-        return sawOtherThanExpiry;
+    /** Returns why the last message went to the dead-letter exchange, or null if this replica has seen none go. */
+    public @Nullable DeadLetterReason lastExchangeReason() {
+        return lastExchangeReason;
     }
 
     public void countFullRejection() {
