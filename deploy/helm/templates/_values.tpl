@@ -48,7 +48,8 @@
 {{- end }}
 
 {{- define "sluice.image" -}}
-{{- with .Values.image.registry }}{{ trimSuffix "/" . }}/{{ end }}{{ .Values.image.repository }}:{{ include "sluice.tag" . }}
+{{- with .Values.image.registry }}{{ trimSuffix "/" . }}/{{ end }}
+{{- .Values.image.repository }}:{{ include "sluice.tag" . }}
 {{- with .Values.image.digest }}@{{ . }}{{ end }}
 {{- end }}
 

@@ -211,7 +211,7 @@ public final class BacklogQueries {
     /**
      * Whether the queue passes its messages on after a delay, so that they are not failures. That is so for the hidden
      * queue of a delayed exchange, and for a queue with a TTL and a dead-letter exchange that no client has consumed.
-     * The queues behind it need a consumer. So an ordinary queue whose consumer never starts still causes an alert.
+     * An ordinary queue whose consumer never starts looks the same, so the queues behind it need a consumer.
      */
     static boolean onlyDelays(Queue queue) {
         QueueDefinition definition = queue.definition();
