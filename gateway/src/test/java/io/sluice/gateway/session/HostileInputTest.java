@@ -60,6 +60,11 @@ final class HostileInputTest {
             }
             client.connection.closed();
             neighbour.send(TestClient.publish(producer, i + 1, "created", "m"), new Heartbeat());
+            if (i % 10 == 9) {
+                // The gateway closes any producer whose commands the shard loses for eight seconds in a row.
+                harness.shards.lose(CommandType.PUBLISH, 0);
+                harness.time.pass(1000);
+            }
         }
         harness.shards.lose(CommandType.UNSUBSCRIBE, 0);
         for (int i = 0; i < 80; i++) {
