@@ -89,7 +89,8 @@ final class ExchangeWorkload implements Workload {
 
     private void publish(SimProducer producer) {
         String body = "event " + ++number;
-        boolean matches = cluster.world.chance(0.7);
+        // Checks of progress need a message for every queue within a few seconds.
+        boolean matches = cluster.world.chance(0.9) && number % 4 != 0;
         String key = "order." + bindingNumber;
         List<String> targets =
                 !matches ? List.of("discarded", "dead") : bound ? List.of("always", "sometimes") : List.of("always");
