@@ -83,6 +83,10 @@ class PlugInExchangesTest {
         TreeMap<Long, List<Long>> due = new TreeMap<>();
         for (long id = 1; id <= 100 || !due.isEmpty(); id++) {
             int delayMs = 1 + random.nextInt(1 << random.nextInt(13));
+            // Messages with different delays that are due in the same millisecond may arrive in either order.
+            while (due.containsKey(group.home().nowMs + delayMs)) {
+                delayMs++;
+            }
             if (id <= 100) {
                 assertThat(delay(new Routing("x", List.of(), true), id, delayMs, random.nextBoolean()))
                         .containsExactly("OK");
