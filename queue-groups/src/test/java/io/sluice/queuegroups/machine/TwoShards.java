@@ -134,7 +134,12 @@ final class TwoShards {
                     new RelocateCommand(run.queueId(), ranges, Messages.read(shard.log, ranges))
                             .forGroup(TENANT, run.groupId()));
         }
-        shard.log.headMap(lastIndex, true).clear();
+        // Messages that await their release are not relocated. They stay pinned until a tick has read their index page.
+        boolean releases = shard.machine.nextDueMs() <= shard.nowMs;
+        shard.log
+                .headMap(lastIndex, true)
+                .keySet()
+                .removeIf(index -> !releases || shard.machine.ledgers().liveBytes(index, index) == 0);
     }
 
     /** Moves the group to the other shard. */
