@@ -84,10 +84,11 @@
 {{- if ne $class ($storage.className | default "" | trimPrefix "-") }}
 {{- $cause := printf "Kubernetes does not let an upgrade change the class '%s'" $class }}
 {{- $section := ternary "Restore a backup" "Change the storage class" (empty (include "sluice.isRedundant" .root)) }}
+{{- $remedy := printf "'%s'" $section }}
 {{- if not (.live.status).readyReplicas }}
-{{- $section = printf "Correct a first installation' if the claims are Pending, and otherwise '%s" $section }}
+{{- $remedy = printf "'Correct a first installation' if the claims are Pending, and otherwise %s" $remedy }}
 {{- end }}
-{{- fail (printf "storage.className: %s; keep it, or follow '%s' in %s" $cause $section $steps) }}
+{{- fail (printf "storage.className: %s; keep it, or follow %s in %s" $cause $remedy $steps) }}
 {{- end }}
 {{- end }}
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class IneffectiveSettings {
     private static final int MAX_WARNINGS = 100;
 
-    /** The last word of NATS, the single level of MQTT, and a list of filters. */
+    /** Finds NATS's wildcard {@code >}, MQTT's wildcard {@code +}, or a comma between several filters. */
     private static final Pattern FOREIGN_FILTER = Pattern.compile("(^|\\.)>$|(^|[./])\\+([./]|$)|,");
 
     private static final List<Overridden> LABELS = List.of(
@@ -55,19 +55,17 @@ final class IneffectiveSettings {
 
     static List<UseFinding> between(TenantRecord before, TenantRecord after) {
         return after.homeGroups().values().stream()
-                .flatMap(group -> {
-                    GroupRecord known = before.groups().get(group.name());
-                    return group.queues().values().stream()
-                            .flatMap(next -> ofQueue(
-                                            known == null
-                                                    ? null
-                                                    : known.queues().get(next.name()),
-                                            next)
-                                    .map(text -> "queue " + group.name() + "/" + next.name() + ": " + text));
-                })
+                .flatMap(group -> ofGroup(before.groups().get(group.name()), group))
                 .limit(MAX_WARNINGS)
                 .map(UseFinding::warning)
                 .toList();
+    }
+
+    private static Stream<String> ofGroup(@Nullable GroupRecord before, GroupRecord after) {
+        Map<String, QueueRecord> known = before == null ? Map.of() : before.queues();
+        return after.queues().values().stream()
+                .flatMap(next -> ofQueue(known.get(next.name()), next)
+                        .map(text -> "queue " + after.name() + "/" + next.name() + ": " + text));
     }
 
     private static Stream<String> ofQueue(@Nullable QueueRecord queue, QueueRecord next) {

@@ -112,7 +112,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     private boolean canHarm() {
-        if (!rule.direction().covers(before.json(option), after.json(option)) || isCoveredByType() || isUnused()) {
+        if (!rule.direction().covers(before.json(option), after.json(option))
+                || isCoveredByType()
+                || isOfInactiveFeature()) {
             return false;
         }
         return switch (rule.check()) {
@@ -140,7 +142,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /** Returns whether the option belongs to a feature that is off before or after the change. */
-    private boolean isUnused() {
+    private boolean isOfInactiveFeature() {
         return option == QueueOption.MAX_PRIORITY && !before.get(QueueOption.PRIORITY)
                 || option == QueueOption.TTL_RULE
                         && (before.get(QueueOption.TTL_MS) == 0) != (after.get(QueueOption.TTL_MS) == 0);

@@ -239,7 +239,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         return Changed.of(parts, options.apply(queue), options.apply(next), others, routes);
     }
 
-    /** No change of its TTL shows that a new or hitherto unused queue would drop the dead letters too soon. */
+    /** Marks a new dead-letter queue with a short TTL. That TTL does not change, so no other check sees it. */
     private static List<Other> ofNewDeadLetterQueue(String name, QueueOptions target) {
         long lifeMs = QueueSurvey.lifeMs(target);
         if (lifeMs == 0 || lifeMs >= OptionChange.MIN_FALLBACK_TTL_MS || Forwarding.EXPIRED.isSetIn(target)) {

@@ -194,12 +194,12 @@ public final class RoutingHarms {
             QueueOptions own = subject.assumed.in(subject.group).queues().getOrDefault(queue.name(), queue.options());
             PolicySpec old = before.choose(queue, own);
             PolicySpec next = after.choose(queue, own);
+            QueueOptions options = next == null ? own : next.over(own);
             List<QueueHarms.Other> others = new ArrayList<>(unsupportedKeys(old, next));
             if (LocalQueueIds.isLocal(queue.id())) {
-                others.addAll(expiry(old, next, next == null ? own : next.over(own)));
+                others.addAll(expiry(old, next, options));
             }
-            changed.add(QueueHarms.Changed.of(
-                    parts, old == null ? own : old.over(own), next == null ? own : next.over(own), others, routing));
+            changed.add(QueueHarms.Changed.of(parts, old == null ? own : old.over(own), options, others, routing));
         }
         changed.removeIf(QueueHarms.Changed::isEmpty);
         return changed;
