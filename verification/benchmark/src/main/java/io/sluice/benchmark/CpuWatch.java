@@ -14,7 +14,7 @@ final class CpuWatch {
     private final Map<Long, ThreadFigures> before = new HashMap<>();
 
     /** @param workNs without the compilers */
-    record Spent(double workNs, double compilerNs) {}
+    record Spent(double workNs, double compilerNs, long wakeUps) {}
 
     private CpuWatch(Supplier<List<ProcessHandle>> processes) throws IOException {
         this.processes = processes;
@@ -41,13 +41,15 @@ final class CpuWatch {
     Spent spent() throws IOException {
         long allNs = 0;
         long compilerNs = 0;
+        long wakeUps = 0;
         for (ProcessHandle process : processes.get()) {
             ThreadFigures now = ThreadFigures.of(process);
             ThreadFigures then = before.get(process.pid());
             ThreadFigures used = then == null ? now : now.minus(then);
             allNs += used.cpuNs();
             compilerNs += used.compilerNs();
+            wakeUps += used.wakeUps();
         }
-        return new Spent((double) (allNs - compilerNs), (double) compilerNs);
+        return new Spent((double) (allNs - compilerNs), (double) compilerNs, wakeUps);
     }
 }

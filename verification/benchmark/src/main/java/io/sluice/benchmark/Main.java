@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
         description = "Measure a node or a cluster, with each node in its own JVM. The output shows medians beside the"
                 + " limits of the machine itself.",
         subcommands = {
+            SingleMessagesBench.class,
             ThroughputBench.class,
             LatencyBench.class,
             EncryptionBench.class,

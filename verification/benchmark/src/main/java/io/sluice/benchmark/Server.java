@@ -197,8 +197,12 @@ final class Server implements Bed {
 
     /** The sum of the series that contain the label. */
     static double metric(LocalNode node, String name, String label) throws IOException {
-        return node.admin("GET", "/metrics", "")
-                .lines()
+        return sum(node.admin("GET", "/metrics", ""), name, label);
+    }
+
+    /** The same in a response of {@code /metrics}. */
+    static double sum(String metrics, String name, String label) {
+        return metrics.lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
                 .filter(line -> line.contains(label))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))

@@ -1,0 +1,150 @@
+package io.sluice.benchmark;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes single messages for each tenant in turn, at a steady total rate. A run fails unless each message is
+ * confirmed, and arrives once and in its tenant's order.
+ *
+ * <p><em>Confined to:</em> one thread that sends, and one thread at a time that receives for a tenant. Any thread may
+ * confirm.
+ */
+final class TenantLoad {
+    static final int SIZE_BYTES = 256;
+
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final long[] sentCounts;
+    private final AtomicLongArray receivedCounts;
+    private final AtomicLong confirmedCount = new AtomicLong();
+    private final AtomicLong receivedCount = new AtomicLong();
+    private final Recorder latency = new Recorder(3);
+    private volatile @Nullable Exception failure;
+    private long sentCount;
+
+    /**
+     * The result of one run. CPU times, wake-ups and counts are those of one message.
+     *
+     * @param keptUp false if the run ended early, because the broker was a second behind
+     * @param compilerPart the part of a core that the server's JIT compilers took; {@code serverNs} excludes it
+     */
+    record Result(
+            boolean keptUp,
+            double p50Ns,
+            double p99Ns,
+            double serverNs,
+            double clientNs,
+            double wakeUps,
+            double compilerPart,
+            Map<String, Double> counts) {}
+
+    TenantLoad(int tenantCount) {
+        this.sentCounts = new long[tenantCount];
+        this.receivedCounts = new AtomicLongArray(tenantCount);
+    }
+
+    int tenantCount() {
+        return sentCounts.length;
+    }
+
+    /** Returns when all messages of the run are confirmed and received. A late message keeps its intended time. */
+    Result run(TenantBroker broker, int perSecond, int seconds) throws Exception {
+        latency.reset();
+        CpuWatch server = CpuWatch.startWithChildren(broker.processes());
+        CpuWatch clients = CpuWatch.start(ProcessHandle.current());
+        long startNs = System.nanoTime();
+        long plannedCount = (long) perSecond * seconds;
+        long count = 0;
+        while (count < plannedCount && openCount() <= perSecond && failure == null) {
+            long dueNs = startNs + TimeUnit.SECONDS.toNanos(count++) / perSecond;
+            for (long waitNs = dueNs - System.nanoTime(); waitNs > 0; waitNs = dueNs - System.nanoTime()) {
+                LockSupport.parkNanos(waitNs);
+            }
+            int tenant = (int) (sentCount++ % sentCounts.length);
+            broker.send(tenant, Numbered.body(SIZE_BYTES, sentCounts[tenant]++, dueNs));
+        }
+        awaitAll();
+        double clientNs = clients.spent().workNs();
+        CpuWatch.Spent spent = server.spent();
+        Histogram latencies = latency.getIntervalHistogram();
+        return new Result(
+                count == plannedCount,
+                (double) latencies.getValueAtPercentile(50),
+                (double) latencies.getValueAtPercentile(99),
+                spent.workNs() / count,
+                clientNs / count,
+                spent.wakeUps() / (double) count,
+                spent.compilerNs() / (System.nanoTime() - startNs),
+                Map.of());
+    }
+
+    /** As {@link #run}, and the result has the broker's own counts. Reading those disturbs a cold node. */
+    Result runCounted(TenantBroker broker, int perSecond, int seconds) throws Exception {
+        Map<String, Double> before = broker.counts();
+        long sentBefore = sentCount;
+        Result plain = run(broker, perSecond, seconds);
+        Map<String, Double> counts = new LinkedHashMap<>(broker.counts());
+        counts.replaceAll((name, total) -> (total - before.getOrDefault(name, 0.0)) / (sentCount - sentBefore));
+        return new Result(
+                plain.keptUp,
+                plain.p50Ns,
+                plain.p99Ns,
+                plain.serverNs,
+                plain.clientNs,
+                plain.wakeUps,
+                plain.compilerPart,
+                counts);
+    }
+
+    private long openCount() {
+        return sentCount - Math.min(confirmedCount.get(), receivedCount.get());
+    }
+
+    private void awaitAll() {
+        long startNs = System.nanoTime();
+        while (failure != null || openCount() > 0) {
+            if (failure != null || System.nanoTime() - startNs > TIMEOUT_NS) {
+                throw new IllegalStateException(
+                        "of " + sentCount + " messages, " + confirmedCount + " were confirmed and " + receivedCount
+                                + " arrived",
+                        failure);
+            }
+            LockSupport.parkNanos(POLL_NS);
+        }
+    }
+
+    /** @param rejection null for a confirm */
+    void answered(@Nullable Exception rejection) {
+        if (rejection == null) {
+            confirmedCount.incrementAndGet();
+        } else {
+            failed(rejection);
+        }
+    }
+
+    void received(int tenant, ByteBuffer body) {
+        long expected = receivedCounts.getAndIncrement(tenant);
+        if (Numbered.number(body) != expected || body.remaining() != SIZE_BYTES) {
+            failed(new IllegalStateException("tenant " + tenant + " got message " + Numbered.number(body) + " with "
+                    + body.remaining() + " bytes in place of message " + expected));
+        }
+        latency.recordValue(System.nanoTime() - Numbered.intendedNs(body));
+        receivedCount.incrementAndGet();
+    }
+
+    synchronized void failed(Exception cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+    }
+}
