@@ -99,8 +99,9 @@ public final class HeapAccount {
     /** Whether the tenant may hold so much more, here and on the nodes that replicate it. */
     public boolean allows(long tenantId, HeapUse use, long moreBytes) {
         boolean allowed = roomAfter(tenantId, use, moreBytes) >= 0
-                && !fullElsewhere.getOrDefault(tenantId, Set.of()).contains(use);
-        Overdraft overdraft = allowed && moreBytes >= 0 ? overdrafts.get(tenantId) : null;
+                && (fullElsewhere.isEmpty()
+                        || !fullElsewhere.getOrDefault(tenantId, Set.of()).contains(use));
+        Overdraft overdraft = allowed && moreBytes >= 0 && !overdrafts.isEmpty() ? overdrafts.get(tenantId) : null;
         if (overdraft != null) {
             overdraft.exclude(use);
         }
@@ -148,8 +149,9 @@ public final class HeapAccount {
         long smallBytes =
                 Math.min(capacityBytes / ALLOWANCES_IN_CAPACITY, (capacityBytes - usedAfter) / ALLOWANCES_IN_FREE);
         long allowanceBytes = Math.max(shareBytes / ALLOWANCES_IN_SHARE, Math.max(smallBytes, LEAST_ALLOWANCE_BYTES));
-        long ofUseBytes = allowanceBytes * use.allowancePercent() / 100 - heldBytes(tenantId, use);
-        return Math.max(shareBytes - heldBytes(tenantId), ofUseBytes) - moreBytes;
+        AtomicLongArray held = byTenant.get(tenantId);
+        long ofUseBytes = allowanceBytes * use.allowancePercent() / 100 - held(held, use.ordinal());
+        return Math.max(shareBytes - held(held, USE_COUNT), ofUseBytes) - moreBytes;
     }
 
     HeapReservation.Loan loan(HeapReservation.Kind kind) {
@@ -182,15 +184,14 @@ public final class HeapAccount {
     }
 
     public long heldBytes(long tenantId) {
-        return held(tenantId, USE_COUNT);
+        return held(byTenant.get(tenantId), USE_COUNT);
     }
 
     public long heldBytes(long tenantId, HeapUse use) {
-        return held(tenantId, use.ordinal());
+        return held(byTenant.get(tenantId), use.ordinal());
     }
 
-    private long held(long tenantId, int slot) {
-        AtomicLongArray held = byTenant.get(tenantId);
+    private static long held(@Nullable AtomicLongArray held, int slot) {
         return held == null ? 0 : held.get(slot);
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.gateway.api;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.vertx.core.Future;
@@ -20,8 +21,12 @@ public final class Channels {
 
     /** Writes and releases a message. Vert.x does not release those that it has queued when a connection closes. */
     public static Future<Void> write(ChannelHandlerContext from, Object message) {
+        ChannelFuture writing = from.writeAndFlush(message);
+        if (writing.isSuccess()) {
+            return Future.succeededFuture();
+        }
         Promise<Void> done = Promise.promise();
-        var unused = from.writeAndFlush(message).addListener(written -> done.complete(null, written.cause()));
+        var unused = writing.addListener(written -> done.complete(null, written.cause()));
         return done.future();
     }
 }

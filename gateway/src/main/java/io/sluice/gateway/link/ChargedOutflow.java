@@ -111,10 +111,11 @@ public final class ChargedOutflow implements Outflow {
         waitingResponseBytes += responseCost;
         waitingBytes += bytes + overhead;
         // A failed write needs nothing here: the socket's close handler follows.
-        done.onComplete(result -> {
-            deliveredBytes += bytes - responseBytes;
-            taken(responseCost, bytes + overhead);
-        });
+        if (overhead == 0) {
+            taken(bytes - responseBytes, responseCost, bytes);
+        } else {
+            done.onComplete(result -> taken(bytes - responseBytes, responseCost, bytes + overhead));
+        }
         if (leavesTooMuchUnread()) {
             // What the wire still holds back is not the client's fault.
             flush.run();
@@ -130,7 +131,8 @@ public final class ChargedOutflow implements Outflow {
         return waitingResponseBytes > LITTLE_BYTES && memory.isOver();
     }
 
-    private void taken(long responseBytes, long bytes) {
+    private void taken(long deliveryBytes, long responseBytes, long bytes) {
+        deliveredBytes += deliveryBytes;
         waitingResponseBytes -= responseBytes;
         waitingBytes -= bytes;
         memory.release(bytes);

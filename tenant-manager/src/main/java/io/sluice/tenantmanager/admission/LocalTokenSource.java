@@ -5,6 +5,7 @@ import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.TimeMeter;
 import io.github.bucket4j.TokensInheritanceStrategy;
+import io.github.bucket4j.local.SynchronizationStrategy;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.spi.TokenSource;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.time.Duration;
 /**
  * Buckets in this node's memory, by Bucket4j: each node grants the whole rate.
  *
- * <p>Lock-free; a take costs some tens of nanoseconds.
+ * <p>A bucket has a lock, since a lock-free one copies its state for each call.
  */
 public final class LocalTokenSource implements TokenSource {
     private final TimeMeter clock;
@@ -45,6 +46,7 @@ public final class LocalTokenSource implements TokenSource {
             this.bucket = Bucket.builder()
                     .addLimit(bandwidth(rate))
                     .withCustomTimePrecision(clock)
+                    .withSynchronizationStrategy(SynchronizationStrategy.SYNCHRONIZED)
                     .build();
         }
 
