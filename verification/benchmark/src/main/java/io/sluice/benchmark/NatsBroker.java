@@ -32,15 +32,16 @@ final class NatsBroker implements AutoCloseable {
                     settings(node, all.subList(nodeCount, all.size()), tenantCount));
             servers.add(new ProcessBuilder(program.toString(), "-c", settings.toString())
                     .redirectErrorStream(true)
-                    .redirectOutput(options.folder().resolve("nats-" + node + ".log").toFile())
+                    .redirectOutput(
+                            options.folder().resolve("nats-" + node + ".log").toFile())
                     .start());
         }
     }
 
     private String settings(int node, List<Integer> routePorts, int tenantCount) {
         String accounts = IntStream.range(0, tenantCount)
-                .mapToObj(tenant -> "t%1$s { jetstream: enabled, users: [{user: t%1$s, password: t%1$s}] }\n"
-                        .formatted(tenant))
+                .mapToObj(tenant ->
+                        "t%1$s { jetstream: enabled, users: [{user: t%1$s, password: t%1$s}] }\n".formatted(tenant))
                 .collect(Collectors.joining());
         String routes = routePorts.stream()
                 .map(port -> "\"nats://127.0.0.1:" + port + "\"")
