@@ -268,6 +268,14 @@ public final class Consumer implements AutoCloseable {
         return receipt;
     }
 
+    /** Returns a receipt of {@link Settlements}, after asking the server not to delay the acks that it waits for. */
+    CompletableFuture<Void> hurried(CompletableFuture<Void> receipt) {
+        if (!receipt.isDone()) {
+            session.onLoop(channel::settle);
+        }
+        return receipt;
+    }
+
     /** Without effect where the application has decided about the message before. */
     void giveBack(Delivery delivery, Outcome outcome, long delayMs) {
         giveBack(delivery, outcome, delayMs, outcome != Outcome.DISCARD && delivery.isHeld());

@@ -7,6 +7,8 @@ import io.sluice.protocol.frame.AckOverdue;
 import io.sluice.protocol.frame.ConsumerClosed;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.FlushAcks;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Nack.Outcome;
 import io.sluice.protocol.frame.PartitionTags;
@@ -417,6 +419,9 @@ final class ConsumerChannel implements Channel {
             frames.forEach(link::send);
             if (!frames.isEmpty()) {
                 prefetchCount.acking(settlements.lastFrame(), System.nanoTime());
+            }
+            if (settlements.takeAwaited() && session.has(Features.DELAYED_ACKS)) {
+                link.send(new FlushAcks(handle));
             }
         }
     }

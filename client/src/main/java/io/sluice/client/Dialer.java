@@ -40,6 +40,7 @@ final class Dialer {
             | Features.PARTITIONS
             | Features.OVERDUE_ACKS
             | Features.HOLDS
+            | Features.DELAYED_ACKS
             | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;

@@ -34,6 +34,9 @@ final class Settlements {
     /** Frames that were applied under earlier handles. */
     private long earlierFrames;
 
+    /** Whether the application has begun to wait for the server since {@link #takeAwaited}. */
+    private boolean awaited;
+
     private volatile long generation;
 
     /** Tags given back in one way. */
@@ -96,6 +99,7 @@ final class Settlements {
         synchronized (this) {
             if (ofGeneration == generation) {
                 receipts.add(receipt);
+                awaited = true;
                 return ack(ofGeneration, tag, tag);
             }
         }
@@ -118,7 +122,16 @@ final class Settlements {
         } else {
             receipt.complete(null);
         }
+        awaited |= !receipt.isDone();
         return receipt;
+    }
+
+    /** Returns whether the server must be told not to delay the drained acks. Call it after {@link #drain}. */
+    synchronized boolean takeAwaited() {
+        boolean due = awaited;
+        // An ack that was added after the drain needs a further request.
+        awaited = !receipts.isEmpty();
+        return due;
     }
 
     /** As {@link #applied(long)}, for the current subscription. */
@@ -246,6 +259,7 @@ final class Settlements {
     synchronized List<Frame> resumed(int handle) {
         earlierFrames += keptFrom - 1;
         keptFrom = 1;
+        awaited |= !kept.isEmpty();
         return kept.stream().map(decision -> decision.frame(handle)).toList();
     }
 

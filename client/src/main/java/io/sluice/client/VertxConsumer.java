@@ -202,7 +202,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     /** Takes no further message, and waits for those in hand. Never fails. */
     private CompletableFuture<Void> drain(long waitMs) {
         Consumer consumer = flow.consumer();
-        var settled = flow.stop().thenCompose(idle -> consumer.settlements().applied());
+        var settled = flow.stop()
+                .thenCompose(idle -> consumer.hurried(consumer.settlements().applied()));
         return (waitMs == USUAL_WAIT
                         ? consumer.patience()
                                 .begin(SETTLE_WAIT_MS, WaitTimer.Awaited.HANDLER)

@@ -26,6 +26,7 @@ import io.sluice.protocol.frame.Connect;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
 import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.FlushAcks;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Heartbeat;
 import io.sluice.protocol.frame.Nack;
@@ -91,6 +92,8 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
             session.settle(ack.handle(), null, 0, ack.tags());
         } else if (frame instanceof Nack nack) {
             session.settle(nack.handle(), nack.outcome(), nack.delayMs(), nack.tags());
+        } else if (frame instanceof FlushAcks flush) {
+            session.flushAcks(flush.handle());
         } else if (frame instanceof OpenProducer open) {
             new ProducerFrames().open(open);
         } else if (frame instanceof CloseProducer close) {

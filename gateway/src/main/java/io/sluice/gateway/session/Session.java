@@ -4,6 +4,7 @@ import io.sluice.gateway.flow.BatchCredit;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.session.consumer.ClientConsumer;
+import io.sluice.gateway.session.consumer.ConsumerSession;
 import io.sluice.gateway.session.declare.DeclareSession;
 import io.sluice.gateway.session.declare.RoutingSession;
 import io.sluice.gateway.session.lookup.DurabilityNotices;
@@ -177,6 +178,13 @@ final class Session implements Operations {
     @Nullable
     ClientConsumer consumer(int handle) {
         return consumers.get(handle);
+    }
+
+    @Override
+    public void flushAcks(int handle) {
+        if (findOrReportViolation(consumers::get, handle, "FLUSH_ACKS") instanceof ConsumerSession consumer) {
+            consumer.settlements().endDelay();
+        }
     }
 
     @Override

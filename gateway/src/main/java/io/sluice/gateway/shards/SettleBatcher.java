@@ -64,6 +64,7 @@ public final class SettleBatcher {
     private long appliedFrames;
     private long unappliedAcks;
     private long openTags;
+    private boolean behind;
 
     public SettleBatcher(Target target, int epoch) {
         this.target = target;
@@ -178,6 +179,12 @@ public final class SettleBatcher {
         while (gatheredCount > 0 && pending.size() < MAX_IN_FLIGHT) {
             sendNext(true);
         }
+        behind = gatheredCount > 0;
+    }
+
+    /** Whether the last {@link #flush} has left settlements, because too many commands had no response. */
+    public boolean isBehind() {
+        return behind;
     }
 
     /** Sends what gathered in any case: the consumer leaves. */

@@ -33,6 +33,7 @@ public final class ShardLink {
     private final RetransmissionQueue retransmissions = new RetransmissionQueue();
     private final ConsumerProbe consumerProbe;
     private final Routes routes;
+    private final DelayedAcks delayedAcks;
     private final Int2ObjectOpenHashMap<Sharing> sharing = new Int2ObjectOpenHashMap<>();
     private IntConsumer memoryLost = shard -> {};
 
@@ -50,6 +51,7 @@ public final class ShardLink {
         port.onReply(senders::offerReply);
         this.consumerProbe = new ConsumerProbe(port::ask);
         this.routes = new Routes(directory, retransmissions);
+        this.delayedAcks = new DelayedAcks(timers);
         timers.after(RetransmissionQueue.SWEEP_MS, this::sweep);
     }
 
@@ -140,6 +142,10 @@ public final class ShardLink {
 
     public RetransmissionQueue retransmissions() {
         return retransmissions;
+    }
+
+    public DelayedAcks delayedAcks() {
+        return delayedAcks;
     }
 
     public ConsumerProbe consumerProbe() {

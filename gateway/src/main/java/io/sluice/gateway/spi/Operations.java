@@ -112,6 +112,9 @@ public interface Operations {
     /** @param reason for a requeue; any other than {@code NONE} replaces the delay */
     void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags);
 
+    /** Sends the acks that the node has delayed to their shard. Only a client with {@code DELAYED_ACKS} has any. */
+    void flushAcks(int handle);
+
     /**
      * @param response gets the last tag of the earlier prefetch; nothing if it is replaced, or the consumer ends.
      *     Without one, a refusal for the tenant's quota is told as {@link ClientLink#throttled}

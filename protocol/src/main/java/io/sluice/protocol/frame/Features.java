@@ -41,6 +41,9 @@ public final class Features {
     /** The server sends {@link Held}, and takes {@link SettleReceipts.Action#KEEP}. */
     public static final long HOLDS = 1 << 26;
 
+    /** The server may delay acks by a tenth of a second to log them together, and takes {@link FlushAcks}. */
+    public static final long DELAYED_ACKS = 1 << 28;
+
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
         SETTLED | LZ4,
@@ -48,7 +51,7 @@ public final class Features {
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
         WIDE_MESSAGES | PARTITIONS | LEADER_HINTS,
         0,
-        HOLDS | OVERDUE_ACKS
+        HOLDS | OVERDUE_ACKS | DELAYED_ACKS
     };
 
     private Features() {}

@@ -30,6 +30,7 @@ public sealed interface Frame
                 Connected,
                 ConsumerClosed,
                 Failure,
+                FlushAcks,
                 GoAway,
                 GroupDurability,
                 GroupPartitions,

@@ -59,7 +59,9 @@ public enum FrameType {
     PARTITIONS(96, Sender.SERVER, GroupPartitions::read),
     LEADER_HINT(97, Sender.SERVER, LeaderHint::read),
     HELD(98, Sender.SERVER, Held::read),
-    ACK_OVERDUE(99, Sender.SERVER, AckOverdue::read);
+    ACK_OVERDUE(99, Sender.SERVER, AckOverdue::read),
+
+    FLUSH_ACKS(31, Sender.CLIENT, FlushAcks::read);
 
     /** A peer that does not know a type with this bit set skips the frame; any other unknown type is an error. */
     public static final int SKIPPABLE = 0x80;

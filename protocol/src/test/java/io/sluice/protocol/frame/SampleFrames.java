@@ -61,6 +61,7 @@ final class SampleFrames {
                 new SettleReceipts(
                         u31(), SettleReceipts.Action.values()[random.nextInt(5)], u31(), List.of(bytes(), bytes()));
             case BROWSE -> new Browse(u31(), u63(), u31(), text(), text());
+            case FLUSH_ACKS -> new FlushAcks(u31());
             case CANCEL_RECEIVE -> new CancelReceive(u31());
             case OPEN_REPLIES -> new OpenReplies(u31());
             case REPLY -> new SendReply(u31(), text(), messages(1));

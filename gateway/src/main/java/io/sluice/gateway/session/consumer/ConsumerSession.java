@@ -103,7 +103,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
         this.missing = new MissingDeliveries(scope, trace, queue, commands);
         this.deliveries = missing.deliveries();
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
-        this.settlements = new ConsumerSettlements(scope, commands, deliveries, trace, timer);
+        this.settlements = new ConsumerSettlements(scope, queue, commands, deliveries, trace, timer);
         this.prefetch = new ConsumerPrefetch(scope, commands, timer, prefetch, deliveries.unacked());
         timer.requested();
         scope.shards.consumerProbe().add(this);
@@ -313,7 +313,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
 
     private void onDelivered(ShardEvent.Delivered delivered) {
         if (checkEpochOrClose(delivered.epoch())) {
-            batcher().delivered(delivered.count());
+            settlements.onDelivered(delivered);
             if (missing.accept(delivered)) {
                 timer.answered();
             } else {
@@ -375,7 +375,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
         if (handle != 0 && (isPart() || scope.clientHas(Features.SETTLED))) {
             deliveries.listener().settled(handle, batcher().appliedFrames());
         }
-        settlements.flush();
+        settlements.onApplied();
     }
 
     private void onFailed(ShardEvent.Failed failed) {

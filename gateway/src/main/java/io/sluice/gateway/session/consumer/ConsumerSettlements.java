@@ -2,10 +2,12 @@ package io.sluice.gateway.session.consumer;
 
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.ConsumerCommands;
+import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.gateway.trace.ConsumerTrace;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 
@@ -14,7 +16,7 @@ import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
  * <em>frames</em>, and the shard reports how many frames it has applied. A frame is one ACK or NACK of the client. For
  * a part of a merged consumer, it is the part's share of one, or a recall, a timeout or a record of client tags that
  * the gateway adds. Frames are sent together at the end of a turn of the event loop. They wait longer while the tenant
- * is over its rate of operations, or while too many commands have no response.
+ * is over its rate of operations, while too many commands have no response, or for an {@link AckDelay}.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -25,6 +27,7 @@ public final class ConsumerSettlements {
     private final ConsumerTrace trace;
     private final RetransmissionTimer timer;
     private final Runnable flush = this::flush;
+    private final AckDelay delay;
     private SettleBatcher batcher;
     private boolean flushScheduled;
     private boolean requeuedAny;
@@ -32,6 +35,7 @@ public final class ConsumerSettlements {
 
     ConsumerSettlements(
             SessionScope scope,
+            QueueRef queue,
             ConsumerCommands commands,
             Deliveries deliveries,
             ConsumerTrace trace,
@@ -42,6 +46,7 @@ public final class ConsumerSettlements {
         this.trace = trace;
         this.timer = timer;
         this.batcher = new SettleBatcher(commands, 0);
+        this.delay = new AckDelay(scope, queue, commands, this::endDelay);
     }
 
     /** Starts counting frames for the epoch in which the shard has opened the consumer. */
@@ -51,6 +56,11 @@ public final class ConsumerSettlements {
 
     SettleBatcher batcher() {
         return batcher;
+    }
+
+    void onDelivered(Delivered run) {
+        batcher.delivered(run.count());
+        delay.onDelivered(run);
     }
 
     /** Returns whether the client has requeued a message of this consumer over this connection. */
@@ -73,13 +83,15 @@ public final class ConsumerSettlements {
                     + deliveries.sentTag());
             return;
         }
+        long openBefore = batcher.openTags();
         for (int i = 0; i < tags.count(); i++) {
             add(outcome, reason, delayMs, tags.first(i), tags.last(i));
         }
         batcher.frameDone();
         if (batcher.gatheredCount() > 2 * deliveries.unacked().peakPrefetch() + Ranges.MAX_COUNT) {
             scope.disconnectAbuser("consumer " + handle + " settles the same messages over and over");
-        } else {
+        } else if (outcome != Outcome.ACK
+                || !delay.delays(tags.first(0), batcher.openTags() - openBefore, batcher.openTags())) {
             scheduleFlush();
         }
     }
@@ -118,6 +130,20 @@ public final class ConsumerSettlements {
         trace.settled(outcome, firstTag, lastTag);
     }
 
+    /** Sends delayed acks at the end of this turn of the event loop. */
+    public void endDelay() {
+        if (delay.isActive()) {
+            scheduleFlush();
+        }
+    }
+
+    /** The shard has applied a command, so frames that have waited for that may follow. */
+    void onApplied() {
+        if (!delay.isActive() || batcher.isBehind()) {
+            flush();
+        }
+    }
+
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
@@ -126,8 +152,9 @@ public final class ConsumerSettlements {
     }
 
     /** Sends the completed frames, or postpones that while the tenant is over its rate of operations. */
-    void flush() {
+    private void flush() {
         flushScheduled = false;
+        delay.end();
         if (!closed && !scope.flow.operations.holds(flush)) {
             batcher.flush();
             if (batcher.awaitsAnswer()) {

@@ -47,6 +47,12 @@ public record PartitionedQueue(List<QueueRef> partitions, QueueOptions options) 
         return view != null && view.queueId() == queue.queueId() ? view : null;
     }
 
+    /** Returns the current options of this partition, or null if this node knows no definition of it. */
+    public static @Nullable QueueOptions options(SessionScope scope, QueueRef queue) {
+        QueueView view = partitionView(scope.tenant(), queue);
+        return view == null ? null : view.options();
+    }
+
     /**
      * Returns whether the subscription certainly retains its messages without a consumer. That holds only for a
      * subscription that the queue's definition declares. A temporary queue may delete itself, and any client may set an
