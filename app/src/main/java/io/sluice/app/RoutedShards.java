@@ -1,5 +1,6 @@
 package io.sluice.app;
 
+import com.github.luben.zstd.util.Native;
 import io.sluice.config.SluiceConfig.GroupSettings;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.GroupImages;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the tenant manager asks of the data shards, as commands through the router. The tenant manager starts first,
@@ -61,6 +63,16 @@ final class RoutedShards implements DataShards {
         return open.succeeded()
                 ? call.apply(open.result().router())
                 : Future.failedFuture(new IllegalStateException("the shards of this node are not open yet"));
+    }
+
+    @Override
+    public @Nullable String loadZstd() {
+        try {
+            Native.load();
+            return null;
+        } catch (LinkageError e) {
+            return e.toString().lines().findFirst().orElse("") + "; allow writing and execution in its java.io.tmpdir";
+        }
     }
 
     @Override

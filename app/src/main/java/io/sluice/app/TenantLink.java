@@ -198,6 +198,12 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean compresses(long tenantId) {
+        TenantView tenant = directory.tenant(tenantId);
+        return tenant != null && tenant.compresses();
+    }
+
+    @Override
     public boolean encrypts() {
         return storageKeys.isEnabled();
     }

@@ -227,7 +227,9 @@ public enum FormatFeature {
     /** A dead letter or delayed message whose selectors need too many steps does not block its outbox. */
     COSTLY_OUTBOX_MESSAGES(6),
     /** Deduplication drops neither a retry from a dead-letter exchange, nor a value that a refill publishes. */
-    RETRIES_ARE_NOT_DUPLICATES(6);
+    RETRIES_ARE_NOT_DUPLICATES(6),
+    /** Tenants and plans have the setting {@code compression}, and log entries can be compressed. */
+    COMPRESSION(6);
 
     private final int since;
 

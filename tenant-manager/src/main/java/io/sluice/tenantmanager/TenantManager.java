@@ -37,6 +37,7 @@ import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
+import io.sluice.tenantmanager.lists.ZstdList;
 import io.sluice.tenantmanager.rest.AdminDescription;
 import io.sluice.tenantmanager.rest.AdminRoutes;
 import io.sluice.tenantmanager.rest.access.Access;
@@ -121,7 +122,10 @@ public final class TenantManager implements AutoCloseable {
         this.heap = new HeapList(lists, parts.cluster().self(), parts.heap(), control.directory());
         this.samples =
                 new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid, heap::warning);
-        this.changes = new ChangeRequests(parts.vertx(), control, parts.shards(), admission::usage, keyUse, samples);
+        ZstdList zstd = new ZstdList(lists);
+        zstd.serve(parts.vertx(), parts.cluster().self(), parts.shards());
+        this.changes =
+                new ChangeRequests(parts.vertx(), control, parts.shards(), admission::usage, keyUse, samples, zstd);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);
         this.connections = new ConnectionList(lists, parts.cluster().self());
@@ -274,6 +278,14 @@ public final class TenantManager implements AutoCloseable {
     /** The nodes and where the data shards are, as this node's replica of the control shard knows it. */
     public ClusterMap clusterMap() {
         return control.state().cluster();
+    }
+
+    /** Loads zstd if the cluster has ever used compression. Returns null, or why the node must not start. Blocks. */
+    public @Nullable String loadZstdIfNeeded() {
+        String problem = control.state().hasUsedCompression() ? parts.shards().loadZstd() : null;
+        return problem == null
+                ? null
+                : "this cluster has used compression, but this node cannot load zstd's native library: " + problem;
     }
 
     /** The fingerprints of the revoked certificates of nodes, as this node's replica knows them. */

@@ -4044,6 +4044,14 @@ components:
       type: string
       maxLength: 200
       description: How to reach the owner, such as an address or a channel. The rules of `owner` apply.
+    Compression:
+      description: >-
+        `zstd` stores new messages compressed, and `none` does not. A tenant's value overrides the value of its plan,
+        and null removes the value. A request without this field keeps the value, even with `exact=true` or
+        `replace=true`. Responses have the field only if it is set. Needs format version 6.
+      type: string
+      x-extensible-enum: [zstd, none]
+      x-accepts-null: true
     TenantPut:
       type: object
       additionalProperties: false
@@ -4059,6 +4067,8 @@ components:
           $ref: "#/components/schemas/Name"
         limits:
           $ref: "#/components/schemas/Limits"
+        compression:
+          $ref: "#/components/schemas/Compression"
         limitRules:
           type: [array, "null"]
           maxItems: 1100
@@ -4122,6 +4132,9 @@ components:
         effectiveLimits:
           readOnly: true
           type: object
+        effectiveCompression:
+          readOnly: true
+          type: string
         endpoints:
           readOnly: true
           type: object
@@ -4147,6 +4160,8 @@ components:
           $ref: "#/components/schemas/Name"
         limits:
           $ref: "#/components/schemas/DefinedLimits"
+        compression:
+          $ref: "#/components/schemas/Compression"
         limitRules:
           type: array
           items:
@@ -4199,6 +4214,8 @@ components:
           $ref: "#/components/schemas/Name"
         limits:
           $ref: "#/components/schemas/Limits"
+        compression:
+          $ref: "#/components/schemas/Compression"
         weight:
           type: integer
           format: int32
@@ -4256,6 +4273,8 @@ components:
       properties:
         limits:
           $ref: "#/components/schemas/Limits"
+        compression:
+          $ref: "#/components/schemas/Compression"
         plan:
           readOnly: true
           type: string
@@ -5672,6 +5691,12 @@ components:
               $ref: "#/components/schemas/LimitsView"
             effectiveLimits:
               $ref: "#/components/schemas/LimitsView"
+            compression:
+              $ref: "#/components/schemas/Compression"
+            effectiveCompression:
+              description: The compression of the tenant, or else of its plan. Missing if that is `none`.
+              type: string
+              x-extensible-enum: [zstd]
             limitRules:
               type: array
               description: Missing where there are none.
@@ -7659,6 +7684,8 @@ components:
           $ref: "#/components/schemas/Name"
         limits:
           $ref: "#/components/schemas/LimitsView"
+        compression:
+          $ref: "#/components/schemas/Compression"
     PlanPage:
       type: object
       additionalProperties: true

@@ -106,6 +106,10 @@ public final class ClusterEntry {
                 voters.isEmpty() ? membership.controlMembers().voters() : voters);
         ClusterMap map =
                 membership.enter(tenants, config.log().shards(), config.log().replicas(), lost.secret());
+        String withoutZstd = tenants.loadZstdIfNeeded();
+        if (withoutZstd != null) {
+            throw new StartRefused(withoutZstd);
+        }
         // A hold comes too late for a node that joins with an empty folder.
         data.allow(map.version());
         if (tenants.storageKeys().isEnabled()) {

@@ -158,6 +158,7 @@ public final class DefinitionFiles {
                 "groupCount",
                 "queueCount",
                 "effectiveLimits",
+                "effectiveCompression",
                 "endpoints"));
         for (JsonNode group : tenant.path("groups")) {
             remove(group, "shard", "status");

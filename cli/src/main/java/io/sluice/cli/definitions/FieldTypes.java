@@ -27,6 +27,7 @@ final class FieldTypes {
             "displayName",
             "owner",
             "contact",
+            "compression",
             "plan",
             "group",
             "nodes",

@@ -23,6 +23,7 @@ final class UndeclarableFields {
                     "queueCount",
                     "published",
                     "waiting",
+                    "effectiveCompression",
                     "endpoints"),
             "groups",
             List.of("shard", "status"),

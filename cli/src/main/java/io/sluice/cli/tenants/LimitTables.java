@@ -26,6 +26,8 @@ final class LimitTables {
             new TableColumn("BY", row -> row.path("byTenant").asBoolean() ? "tenant" : "operator"),
             new TableColumn("UNTIL", row -> row.path("until").asText("-")));
 
+    private static final String COMPRESSION = "compression";
+
     private LimitTables() {}
 
     /** A row for each limit, then the heap. */
@@ -57,10 +59,13 @@ final class LimitTables {
         });
     }
 
-    /** A row for each limit that some plan has. */
+    /** A row for each limit that some plan has, and one for compression if some plan sets it. */
     static ArrayNode limits(ArrayNode plans) {
         Set<String> names = new LinkedHashSet<>();
         plans.forEach(plan -> plan.path("limits").fieldNames().forEachRemaining(names::add));
+        if (plans.findValue(COMPRESSION) != null) {
+            names.add(COMPRESSION);
+        }
         ArrayNode rows = plans.arrayNode();
         names.forEach(rows::add);
         return rows;
@@ -72,6 +77,9 @@ final class LimitTables {
         for (JsonNode plan : plans) {
             String name = plan.path("plan").asText();
             columns.add(new TableColumn(name, limit -> {
+                if (limit.asText().equals(COMPRESSION)) {
+                    return plan.path(COMPRESSION).asText("none");
+                }
                 JsonNode value = plan.path("limits").path(limit.asText());
                 return value.isMissingNode() && limit.asText().equals("overRate") ? "pace" : allowed(value);
             }));

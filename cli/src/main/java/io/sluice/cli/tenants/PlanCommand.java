@@ -30,10 +30,12 @@ public final class PlanCommand extends CommandGroup {
     void put(
             @Mixin AdminOptions admin,
             @Option(names = "--replace", description = TenantCommand.REPLACE) boolean replace,
+            @Mixin CompressionOption compression,
             @Parameters(index = "0", paramLabel = "PLAN") String plan,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE") Map<String, String> limits) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.set("limits", limits == null ? JsonNodeFactory.instance.objectNode() : KeyValues.limits(limits));
+        compression.addTo(body);
         admin.printer().print(admin.api().put(AdminApi.path("plans", plan) + "?replace=" + replace, body));
     }
 }

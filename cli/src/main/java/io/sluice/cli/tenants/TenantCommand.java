@@ -221,6 +221,9 @@ public final class TenantCommand extends CommandGroup {
         @Option(names = "--weight", description = "the tenant's share of the log under load, from 1 to 100")
         private @Nullable Integer weight;
 
+        @Mixin
+        private CompressionOption compression = new CompressionOption();
+
         @Option(
                 names = "--limit",
                 paramLabel = "NAME=VALUE",
@@ -270,6 +273,7 @@ public final class TenantCommand extends CommandGroup {
             if (weight != null) {
                 body.put("weight", weight);
             }
+            compression.addTo(body);
             if (!limits.isEmpty()) {
                 body.withObject("/limits").setAll(KeyValues.limits(limits));
             }

@@ -37,6 +37,7 @@ export function limits(tenant) {
       ? html`<p class="faint">A number, or <code>unlimited</code>. Leave it empty for the value of the plan. Changes
           apply at once, also to connected clients.</p>${planAndWeight(name, plan, weight)}`
       : nothing}
+    ${compression(tenant)}
     ${limitRules(tenant, Object.keys(usage.data?.usage ?? {}))}
     ${heapOfTenant(usage.data?.heap)}`;
 }
@@ -55,6 +56,24 @@ function planAndWeight(tenant, plan, weight) {
       <button ?disabled=${ui.busy("plan and weight")}>Change</button>
     </form>${ui.trouble("plan and weight")}
     <p class="faint">While a log is busy, tenants share it in proportion to their weights.</p>`);
+}
+
+function compression({ tenant, plan, compression: own = "", effectiveCompression: effective = "none" }) {
+  const submit = ui.act("compression", async (form) => {
+    await call("PATCH", `tenants/${tenant}`, { compression: form.compression || null });
+    await reload(`tenants/${tenant}`);
+    ui.tell(`The compression of ${tenant} is changed for new messages.`);
+  });
+  const choices = [["", `as in plan ${plan}`], ["zstd", "zstd"], ["none", "none"]];
+  return html`<h2>Compression</h2>
+    <p>New messages are stored ${effective === "none" ? "without compression" : `compressed with ${effective}`}.</p>
+    ${changesAll()
+      ? html`<form class="row" @submit=${submit}>
+          <label>Compression <select name="compression">${choices.map(([value, text]) =>
+            html`<option value=${value} ?selected=${value === own}>${text}</option>`)}</select></label>
+          <button ?disabled=${ui.busy("compression")}>Set compression</button>
+        </form>${ui.trouble("compression")}`
+      : nothing}`;
 }
 
 function inUse(limit, { used, tokensLeft }, value, now) {

@@ -110,6 +110,11 @@ public interface TenantLookup {
         return false;
     }
 
+    /** Returns whether the tenant's new commands must be compressed. */
+    default boolean compresses(long tenantId) {
+        return false;
+    }
+
     /** Returns whether new message bodies must be encrypted. */
     default boolean encrypts() {
         return false;

@@ -31,6 +31,11 @@ public record TenantView(
         return new TenantView(client.tenantId(), client.tenant(), "", true, 1, nothing, Map.of(), List.of());
     }
 
+    /** Returns whether the tenant, or else its plan, has the setting {@code compression: zstd}. */
+    public boolean compresses() {
+        return limits.compresses();
+    }
+
     /** The group that a client addresses; {@code NAME~0} is the group {@code NAME}. */
     public @Nullable GroupView group(String address) {
         return groups.get(Partitions.stored(address));

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the tenant manager asks of the data shards; `app` implements it on the shard router. Futures fail with a cause
@@ -37,6 +38,11 @@ import java.util.stream.Collectors;
 public interface DataShards {
     /** Number of data shards; groups are placed on {@code 0..count-1}. */
     int count();
+
+    /** Loads zstd's native library on this node. Returns null, or the cause of the failure and its remedy. Blocks. */
+    default @Nullable String loadZstd() {
+        return null;
+    }
 
     /** What a tenant has in all shards together, and how many subscriptions it may have. */
     record Census(TenantCounts counts, int mostSubscriptions) {}

@@ -72,6 +72,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Data shards that write down what they are told; they can be made to refuse. */
 public final class RecordingShards implements DataShards {
@@ -186,6 +187,14 @@ public final class RecordingShards implements DataShards {
     /** Whether the body of a tenant or group, which is spread over the shards, was ever read on an event loop. */
     public boolean askedOnEventLoop() {
         return askedOnEventLoop;
+    }
+
+    /** Why this node cannot load zstd; null if it can. */
+    public volatile @Nullable String zstdProblem;
+
+    @Override
+    public @Nullable String loadZstd() {
+        return zstdProblem;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.LimitRule;
+import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
@@ -13,6 +14,10 @@ public sealed interface ImportStep extends ControlCommand {
     @Override
     default int since() {
         return 3;
+    }
+
+    private static int compressionSince(LimitSettings settings) {
+        return settings.compression() == null ? 1 : FormatFeature.COMPRESSION.since();
     }
 
     /**
@@ -30,7 +35,7 @@ public sealed interface ImportStep extends ControlCommand {
         @Override
         public int since() {
             return Math.max(
-                    LimitRule.since(tenant.limits().allRules()),
+                    Math.max(LimitRule.since(tenant.limits().allRules()), compressionSince(tenant.limits())),
                     tenant.ownership() == null ? 1 : FormatFeature.TENANT_OWNERS.since());
         }
     }
@@ -47,6 +52,11 @@ public sealed interface ImportStep extends ControlCommand {
         @Override
         public String action() {
             return "import tenant";
+        }
+
+        @Override
+        public int since() {
+            return Math.max(ImportStep.super.since(), compressionSince(plan.limits()));
         }
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejectOverRate null to leave it
  * @param resetOverRate true if {@code rejectOverRate} falls back to the plan; else null, which is not logged
  * @param rules replace a tenant's lasting rules; null to leave them
+ * @param compression null to leave it, also with {@code replace}, since older clients do not know the setting
  */
 public record LimitPatch(
         boolean replace,
@@ -21,22 +22,28 @@ public record LimitPatch(
         List<LimitName> remove,
         @Nullable Boolean rejectOverRate,
         @Nullable Boolean resetOverRate,
-        @Nullable List<LimitRule> rules) {
+        @Nullable List<LimitRule> rules,
+        @Nullable CompressionChoice compression) {
     public static final LimitPatch NOTHING = new LimitPatch(false, Map.of(), List.of(), null);
 
     public LimitPatch(
             boolean replace, Map<LimitName, Amount> set, List<LimitName> remove, @Nullable Boolean rejectOverRate) {
-        this(replace, set, remove, rejectOverRate, null, null);
+        this(replace, set, remove, rejectOverRate, null, null, null);
     }
 
     public LimitPatch withRules(@Nullable List<LimitRule> declared) {
-        return new LimitPatch(replace, set, remove, rejectOverRate, resetOverRate, declared);
+        return new LimitPatch(replace, set, remove, rejectOverRate, resetOverRate, declared, compression);
+    }
+
+    public LimitPatch withCompression(CompressionChoice choice) {
+        return new LimitPatch(replace, set, remove, rejectOverRate, resetOverRate, rules, choice);
     }
 
     /** The format version from which on all nodes can read it. */
     public int since() {
-        return Math.max(
+        int ofLimits = Math.max(
                 rules == null ? 1 : LimitRule.since(rules),
                 resetOverRate == null ? 1 : FormatFeature.OVER_RATE_RESET.since());
+        return Math.max(ofLimits, compression == null ? 1 : FormatFeature.COMPRESSION.since());
     }
 }

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rejectOverRate whether a publish over a rate is rejected instead of paced; null where not set
  * @param rules of a tenant, sorted by name; null while there are none, as in the formats before them
+ * @param compression whether the tenant's messages are stored compressed; null where not set
  */
 public record LimitSettings(
         SortedMap<LimitName, Amount> amounts,
         @Nullable Boolean rejectOverRate,
-        @Nullable List<LimitRule> rules) {
+        @Nullable List<LimitRule> rules,
+        @Nullable Boolean compression) {
     public static final LimitSettings NONE = new LimitSettings(new TreeMap<>(), null);
 
     public LimitSettings {
@@ -27,7 +29,7 @@ public record LimitSettings(
     }
 
     public LimitSettings(SortedMap<LimitName, Amount> amounts, @Nullable Boolean rejectOverRate) {
-        this(amounts, rejectOverRate, null);
+        this(amounts, rejectOverRate, null, null);
     }
 
     public List<LimitRule> allRules() {
@@ -35,7 +37,11 @@ public record LimitSettings(
     }
 
     public LimitSettings withRules(List<LimitRule> replaced) {
-        return new LimitSettings(amounts, rejectOverRate, replaced);
+        return new LimitSettings(amounts, rejectOverRate, replaced, compression);
+    }
+
+    public boolean compresses() {
+        return Boolean.TRUE.equals(compression);
     }
 
     /** The rules that admission applies beside {@link #toLimits}. */
@@ -65,7 +71,10 @@ public record LimitSettings(
                 .filter(LimitRule::overridesTenant)
                 .forEach(rule -> merged.put(rule.limit(), rule.amount()));
         return new LimitSettings(
-                merged, over.rejectOverRate != null ? over.rejectOverRate : rejectOverRate, over.rules);
+                merged,
+                over.rejectOverRate != null ? over.rejectOverRate : rejectOverRate,
+                over.rules,
+                over.compression != null ? over.compression : compression);
     }
 
     /** These settings after a patch. */
@@ -74,7 +83,9 @@ public record LimitSettings(
         merged.putAll(patch.set());
         patch.remove().forEach(merged::remove);
         Boolean reject = patch.rejectOverRate() != null ? patch.rejectOverRate() : rejectOverRate;
-        return new LimitSettings(merged, patch.resetOverRate() == null ? reject : null, rules);
+        Boolean compresses =
+                patch.compression() == null ? compression : patch.compression().stored();
+        return new LimitSettings(merged, patch.resetOverRate() == null ? reject : null, rules, compresses);
     }
 
     /** The value of a quota, -1 where it is not limited. */
@@ -97,7 +108,8 @@ public record LimitSettings(
                 quota(LimitName.STORAGE_BYTES),
                 quota(LimitName.MESSAGE_BYTES),
                 quota(LimitName.UNACKED_MESSAGES),
-                Boolean.TRUE.equals(rejectOverRate));
+                Boolean.TRUE.equals(rejectOverRate),
+                compresses());
     }
 
     private Limits.@Nullable Rate rateOf(LimitName name) {

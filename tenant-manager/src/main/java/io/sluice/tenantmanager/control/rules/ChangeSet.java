@@ -257,6 +257,10 @@ public final class ChangeSet {
         if (removed != null) {
             state.removeTenant(removed.name());
         }
+        if ((tenant != null && tenant.limits().compresses())
+                || (plan != null && plan.limits().compresses())) {
+            state.recordUseOfCompression();
+        }
         if (tenant != null) {
             state.put(tenant);
         }

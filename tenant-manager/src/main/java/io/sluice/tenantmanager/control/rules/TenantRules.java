@@ -5,6 +5,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.limits.Amount;
 import io.sluice.tenantmanager.control.limits.Bounds;
+import io.sluice.tenantmanager.control.limits.CompressionChoice;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
@@ -192,6 +193,11 @@ public final class TenantRules {
                     text(after.amounts().get(name)));
         }
         differ(pending, "overRate", text(before.rejectOverRate()), text(after.rejectOverRate()));
+        differ(pending, CompressionChoice.FIELD, compression(before), compression(after));
+    }
+
+    private static String compression(LimitSettings settings) {
+        return settings.compression() == null ? "unset" : CompressionChoice.label(settings.compresses());
     }
 
     private static String text(@Nullable Amount amount) {

@@ -57,6 +57,7 @@ public final class ControlState {
     private volatile List<StagedTenant> imports = List.of();
     private volatile Encryption encryption = Encryption.NONE;
     private volatile List<String> revokedCertificates = List.of();
+    private volatile boolean hasUsedCompression;
 
     /**
      * @param lastIndex of the last entry applied
@@ -153,6 +154,15 @@ public final class ControlState {
 
     public void revokedCertificates(List<String> changed) {
         revokedCertificates = changed;
+    }
+
+    /** Whether a tenant or a plan has ever had compression. Compressed entries outlast the setting. */
+    public boolean hasUsedCompression() {
+        return hasUsedCompression;
+    }
+
+    public void recordUseOfCompression() {
+        hasUsedCompression = true;
     }
 
     /** Tenants that are being imported, and are not among {@link #tenants} yet. */
@@ -323,7 +333,8 @@ public final class ControlState {
                 offboarding.image(),
                 lastBackup,
                 usage.image(),
-                revokedCertificates.isEmpty() ? null : revokedCertificates);
+                revokedCertificates.isEmpty() ? null : revokedCertificates,
+                hasUsedCompression ? Boolean.TRUE : null);
     }
 
     public void load(Image image) {
@@ -347,6 +358,7 @@ public final class ControlState {
         identities = Objects.requireNonNullElse(image.identities(), Identities.NONE);
         encryption = Objects.requireNonNullElse(image.encryption(), Encryption.NONE);
         revokedCertificates = List.copyOf(Objects.requireNonNullElse(image.revokedCertificates(), List.of()));
+        hasUsedCompression = Boolean.TRUE.equals(image.hasUsedCompression());
     }
 
     /** @param placements and what follows: null while there are none, as in the formats before them */
@@ -364,7 +376,8 @@ public final class ControlState {
             Offboarding.@Nullable Stored offboarding,
             @Nullable RecordBackup lastBackup,
             @Nullable Map<Long, long[]> usage,
-            @Nullable List<String> revokedCertificates) {}
+            @Nullable List<String> revokedCertificates,
+            @Nullable Boolean hasUsedCompression) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {

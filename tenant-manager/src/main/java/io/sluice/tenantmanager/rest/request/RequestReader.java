@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand.KeySpec;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
+import io.sluice.tenantmanager.control.limits.CompressionChoice;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
@@ -42,8 +43,15 @@ public final class RequestReader {
         return keys;
     }
 
+    /** Reads the settings that a tenant inherits from its plan: the limits and the compression. */
     public LimitPatch limits(JsonObject body, boolean replace) {
-        JsonObject limits = body.getJsonObject("limits");
+        LimitPatch patch = limitsOnly(body.getJsonObject("limits"), replace);
+        return body.containsKey(CompressionChoice.FIELD)
+                ? patch.withCompression(CompressionChoice.ofLabel(body.getString(CompressionChoice.FIELD)))
+                : patch;
+    }
+
+    private static LimitPatch limitsOnly(@Nullable JsonObject limits, boolean replace) {
         if (limits == null) {
             return LimitPatch.NOTHING;
         }
@@ -61,7 +69,8 @@ public final class RequestReader {
         }
         String overRate = limits.getString("overRate");
         Boolean reset = overRate == null && limits.containsKey("overRate") ? Boolean.TRUE : null;
-        return new LimitPatch(replace, set, remove, overRate == null ? null : overRate.equals("reject"), reset, null);
+        return new LimitPatch(
+                replace, set, remove, overRate == null ? null : overRate.equals("reject"), reset, null, null);
     }
 
     static Amount amount(LimitName name, Object value) {

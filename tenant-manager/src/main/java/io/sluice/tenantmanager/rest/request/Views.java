@@ -15,6 +15,7 @@ import io.sluice.queuegroups.api.ValuesInForce;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
+import io.sluice.tenantmanager.control.limits.CompressionChoice;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
@@ -49,7 +50,10 @@ public final class Views {
     private Views() {}
 
     public static JsonObject tenant(ControlState state, TenantRecord tenant) {
-        JsonObject view = LimitRuleBodies.addTo(summary(tenant), tenant);
+        JsonObject view = withCompression(LimitRuleBodies.addTo(summary(tenant), tenant), tenant.limits());
+        if (state.effectiveLimits(tenant).compresses()) {
+            view.put("effectiveCompression", CompressionChoice.label(true));
+        }
         return (state.offboarding().isProtected(tenant) ? view.put("protected", true) : view)
                 .put("limits", limits(tenant.limits()))
                 .put("effectiveLimits", limits(state.effectiveLimits(tenant)))
@@ -78,6 +82,13 @@ public final class Views {
             view.put("owner", tenant.owner());
         }
         return tenant.contact().isEmpty() ? view : view.put("contact", tenant.contact());
+    }
+
+    /** Adds the setting only if it is set, for the same reason as {@link #withOwnership}. */
+    public static JsonObject withCompression(JsonObject view, LimitSettings settings) {
+        return settings.compression() == null
+                ? view
+                : view.put(CompressionChoice.FIELD, CompressionChoice.label(settings.compresses()));
     }
 
     public static JsonObject limits(LimitSettings limits) {
@@ -241,7 +252,8 @@ public final class Views {
     }
 
     public static JsonObject plan(Plan plan) {
-        return new JsonObject().put("plan", plan.name()).put("limits", limits(plan.limits()));
+        return withCompression(
+                new JsonObject().put("plan", plan.name()).put("limits", limits(plan.limits())), plan.limits());
     }
 
     public static JsonObject task(ShardTask task) {

@@ -1,10 +1,13 @@
 package io.sluice.tenantmanager.rest.tenants;
 
+import io.sluice.tenantmanager.control.limits.CompressionChoice;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
+import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.vertx.core.json.JsonObject;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a tenant in its own definition. The definition may repeat them, but only operators change them. */
@@ -33,6 +36,10 @@ final class DefinitionSettings {
         } else if (body.getInteger("weight", tenant.weight()) != tenant.weight()) {
             return "weight";
         }
-        return tenant.limits().patched(limits).equals(tenant.limits()) ? null : "limits";
+        LimitSettings wanted = tenant.limits().patched(limits);
+        if (!Objects.equals(wanted.compression(), tenant.limits().compression())) {
+            return CompressionChoice.FIELD;
+        }
+        return wanted.equals(tenant.limits()) ? null : "limits";
     }
 }

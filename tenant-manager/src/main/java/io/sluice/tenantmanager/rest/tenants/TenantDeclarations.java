@@ -32,6 +32,7 @@ final class TenantDeclarations {
             json.put("displayName", tenant.displayName());
         }
         Views.withOwnership(json, tenant);
+        Views.withCompression(json, tenant.limits());
         if (tenant.weight() != 1) {
             json.put("weight", tenant.weight());
         }
@@ -72,7 +73,7 @@ final class TenantDeclarations {
         return signing == null ? json : json.put("signing", JsonObject.of("group", signing.group()));
     }
 
-    /** The body with the defaults of the tenant's own settings. Owner and contact have none: they stay. */
+    /** The body with the defaults of the tenant's own settings. Owner, contact and compression have none: they stay. */
     static JsonObject complete(JsonObject body) {
         return JsonObject.of("displayName", "", "plan", Plan.DEFAULT, "weight", 1, "limits", new JsonObject())
                 .mergeIn(body);

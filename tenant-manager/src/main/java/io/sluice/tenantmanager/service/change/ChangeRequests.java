@@ -10,8 +10,10 @@ import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.lists.KeyUseList;
+import io.sluice.tenantmanager.lists.ZstdList;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.check.CompressionCheck;
 import io.sluice.tenantmanager.service.check.DeclaredFilterCheck;
 import io.sluice.tenantmanager.service.check.PartitionPolicyCheck;
 import io.sluice.tenantmanager.service.check.PolicyRouteCheck;
@@ -58,6 +60,7 @@ public final class ChangeRequests {
     private final PartitionPolicyCheck policies;
     private final UndeleteCheck returns;
     private final TransactionCheck transactions;
+    private final CompressionCheck compression;
     private final Consequences consequences;
     private final Removals removals;
     private final ShardChanges shardChanges;
@@ -70,7 +73,8 @@ public final class ChangeRequests {
             DataShards shards,
             LongFunction<Usage> usage,
             KeyUseList keys,
-            Samples samples) {
+            Samples samples,
+            ZstdList zstd) {
         this.control = control;
         this.routes = new PolicyRouteCheck(control, shards);
         this.filters = new DeclaredFilterCheck(control, shards);
@@ -78,6 +82,7 @@ public final class ChangeRequests {
         this.returns =
                 new UndeleteCheck(vertx, control, shards, id -> usage.apply(id).storageBytes());
         this.transactions = new TransactionCheck(control, shards);
+        this.compression = new CompressionCheck(control, zstd);
         this.consequences = new Consequences(control, shards);
         this.removals = new Removals(new ShardUseSearch(control, shards), keys, samples, usage);
         this.shardChanges = new ShardChanges(control.state(), shards, consequences, removals, control.definitions());
@@ -257,7 +262,8 @@ public final class ChangeRequests {
                     () -> filters.check(command, requester),
                     () -> policies.check(command, requester),
                     () -> transactions.check(command, requester),
-                    () -> returns.check(command, requester));
+                    () -> returns.check(command, requester),
+                    () -> compression.check(command));
             Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
             for (Supplier<Future<Optional<Refused>>> check : checks) {
                 found = found.compose(

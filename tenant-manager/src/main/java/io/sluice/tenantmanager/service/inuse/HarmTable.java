@@ -45,7 +45,12 @@ final class HarmTable {
                     rules(Scope.TENANT, "logins", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
                     rules(Scope.TENANT, "keys", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
                     rules(Scope.TENANT, "groups", Direction.REPLACED, Harm.DROPS, Check.IN_USE),
-                    rules(Scope.TENANT, "displayName owner contact", Direction.NEVER, Harm.NONE, Check.NONE),
+                    rules(
+                            Scope.TENANT,
+                            "displayName owner contact compression",
+                            Direction.NEVER,
+                            Harm.NONE,
+                            Check.NONE),
                     rules(
                             Scope.LIMIT,
                             "publish.messagesPerSecond publish.bytesPerSecond operations.perSecond",
