@@ -4048,10 +4048,14 @@ components:
       description: >-
         `zstd` stores new messages compressed, and `none` does not. A tenant's value overrides the value of its plan,
         and null removes the value. A request without this field keeps the value, even with `exact=true` or
-        `replace=true`. Responses have the field only if it is set. Needs format version 6.
+        `replace=true`. Needs format version 6.
       type: string
       x-extensible-enum: [zstd, none]
       x-accepts-null: true
+    CompressionView:
+      description: Missing unless the tenant or the plan sets it.
+      type: string
+      x-extensible-enum: [zstd, none]
     TenantPut:
       type: object
       additionalProperties: false
@@ -4161,7 +4165,7 @@ components:
         limits:
           $ref: "#/components/schemas/DefinedLimits"
         compression:
-          $ref: "#/components/schemas/Compression"
+          $ref: "#/components/schemas/CompressionView"
         limitRules:
           type: array
           items:
@@ -5692,7 +5696,7 @@ components:
             effectiveLimits:
               $ref: "#/components/schemas/LimitsView"
             compression:
-              $ref: "#/components/schemas/Compression"
+              $ref: "#/components/schemas/CompressionView"
             effectiveCompression:
               description: The compression of the tenant, or else of its plan. Missing if that is `none`.
               type: string
@@ -7685,7 +7689,7 @@ components:
         limits:
           $ref: "#/components/schemas/LimitsView"
         compression:
-          $ref: "#/components/schemas/Compression"
+          $ref: "#/components/schemas/CompressionView"
     PlanPage:
       type: object
       additionalProperties: true
