@@ -13,6 +13,7 @@ import io.sluice.queuegroups.machine.ShardAlignment;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public final class OfflineShards {
                 machines.get(group.shard()).read(machine -> ShardAlignment.newestEntries(machine, group.groupId()));
         List<String> encrypted = new ArrayList<>();
         for (Map.Entry<String, Long> queue : newest.entrySet()) {
-            if (ShardEntry.isSealed(log.entry(queue.getValue()))) {
+            if (ShardEntry.isSealed(CompressedEntry.decompress(log.entry(queue.getValue())))) {
                 encrypted.add(queue.getKey());
             }
         }

@@ -37,6 +37,8 @@ final class GrowthTest {
                         "PlainBodies",
                         // Behind RecordDecoder, see below.
                         "BatchInflation",
+                        // Limited by CompressedEntry.MAX_PLAIN_BYTES, or by the size of a span.
+                        "BlockCodec",
                         // Takes a HeapReservation.
                         "Examination",
                         // Behind PageCharge.

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * What a shard does with committed entries. Every method but {@link #mayLead} and {@link Capture#write} is called on
- * the shard's apply thread.
+ * What a shard does with committed entries. Every method but {@link #mayLead}, {@link #plainBytes} and
+ * {@link Capture#write} is called on the shard's apply thread.
  *
  * <p>Obligations:
  *
@@ -28,6 +28,14 @@ public interface LogStateMachine {
 
     /** Applies one committed entry; {@code entry} is read-only and stays valid as long as it is referenced. */
     void apply(long index, ByteBuffer entry);
+
+    /**
+     * Returns the size of an entry after the machine has decompressed it. The distance between snapshots and the tail
+     * cache count this size. Called on any thread; must not block or throw.
+     */
+    default int plainBytes(ByteBuffer entry) {
+        return entry.remaining();
+    }
 
     /**
      * Everything committed before the election has been applied; effects may be performed from now on.
@@ -73,5 +81,10 @@ public interface LogStateMachine {
          * referred to. May over-report.
          */
         long liveBytes(long firstIndex, long lastIndex);
+
+        /** Estimates the bytes on disk for each of those live bytes. It is less than 1 if entries are compressed. */
+        default double storedShare(long firstIndex, long lastIndex) {
+            return 1;
+        }
     }
 }

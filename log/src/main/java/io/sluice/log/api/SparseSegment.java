@@ -5,7 +5,7 @@ package io.sluice.log.api;
  *
  * @param firstIndex first entry it holds
  * @param lastIndex last entry it holds
- * @param liveBytes message bytes in it that the state still refers to
+ * @param liveBytes message bytes in it that the state still refers to; less if they are compressed
  * @param sizeBytes bytes of its file
  */
 public record SparseSegment(long firstIndex, long lastIndex, long liveBytes, long sizeBytes) {

@@ -91,6 +91,7 @@ final class MachineAdapter implements StateMachine {
             long index = entries.getIndex();
             ByteBuffer entry = entries.getData().slice().asReadOnlyBuffer();
             int bytes = entry.remaining();
+            int plainBytes = machine.plainBytes(entry);
             disk.await(index);
             pause.pass();
             try {
@@ -106,7 +107,7 @@ final class MachineAdapter implements StateMachine {
             if (entries.done() instanceof AppendClosure append) {
                 append.applied(index);
             }
-            snapshots.applied(bytes);
+            snapshots.applied(bytes, plainBytes);
             entries.next();
         }
     }

@@ -245,10 +245,11 @@ public final class RaftLogNode implements LogNode {
         Path folder = options.dataFolder().resolve(name);
         FatalOnce failure = new FatalOnce(name, fatal);
         Repairs repairs = new Repairs(name, disk.files(), remote);
-        SegmentStore store = openStore(name, repairs, failure);
+        SegmentStore store = openStore(name, repairs, failure, machine);
         remote.serve(name, store);
         RaftNodeOptions raft = new RaftNodeOptions(transport, machine::mayLead);
-        SnapshotRule rule = new SnapshotRule(settings, () -> raft.lowestMissing(Long.MAX_VALUE));
+        SnapshotRule rule =
+                new SnapshotRule(settings, () -> raft.lowestMissing(Long.MAX_VALUE), store::isActiveSegmentNearlyFull);
         Snapshots snapshots = new Snapshots(
                 name, store, repairs, rule, settings.relocateBelowPercent(), new Snapshots.Disk(writing, disk.held()));
         MachineAdapter adapter = new MachineAdapter(
@@ -280,9 +281,10 @@ public final class RaftLogNode implements LogNode {
         return log;
     }
 
-    private SegmentStore openStore(String name, Repairs repairs, FatalOnce failure) throws IOException {
+    private SegmentStore openStore(String name, Repairs repairs, FatalOnce failure, LogStateMachine machine)
+            throws IOException {
         Path folder = options.dataFolder().resolve(name).resolve("segments");
-        SegmentOptions bounds = segmentOptions(options.settings());
+        SegmentOptions bounds = segmentOptions(options.settings()).withPlainBytes(machine::plainBytes);
         PoolOwner owner = LogMeters.poolOwner(meters, name, snapshotReads);
         return repairs.reading(() -> SegmentStore.open(disk.files(), folder, bounds, failure::report, owner));
     }

@@ -1,6 +1,7 @@
 package io.sluice.log.raft;
 
 import io.sluice.config.LogSettings;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,6 +13,10 @@ import java.util.function.LongSupplier;
  * would be gone. It waits until that replica is past it, or until {@code log.catchUpLogBytes} of log have come since; a
  * copy that is overtaken nevertheless keeps the segments that it has.
  *
+ * <p>It counts plain bytes, since these decide the time of a replay. A snapshot seals the active segment, whose rest
+ * stays unused. Compressed entries fill few segments between two snapshots, so that rest would be a large share of the
+ * disk. After such entries, the snapshot waits until the segment is nearly full, for at most half the ordinary distance.
+ *
  * <p>*Confined to:* the apply thread.
  */
 final class SnapshotRule {
@@ -21,6 +26,8 @@ final class SnapshotRule {
     private final long snapshotLogBytes;
     private final long catchUpLogBytes;
     private final LongSupplier lowestMissing;
+    private final BooleanSupplier isSegmentNearlyFull;
+    private boolean hasCompressedEntries;
     private long bytes;
     private long dueAtBytes;
 
@@ -28,11 +35,17 @@ final class SnapshotRule {
      * @param lowestMissing first entry that a replica may not have yet; consensus tells it the term of the one before,
      *     so that one is needed too
      */
-    SnapshotRule(LogSettings settings, LongSupplier lowestMissing) {
+    SnapshotRule(LogSettings settings, LongSupplier lowestMissing, BooleanSupplier isSegmentNearlyFull) {
+        this.isSegmentNearlyFull = isSegmentNearlyFull;
         this.snapshotLogBytes = settings.snapshotLogBytes();
         this.catchUpLogBytes = Math.max(settings.catchUpLogBytes(), snapshotLogBytes);
         this.lowestMissing = lowestMissing;
         this.dueAtBytes = snapshotLogBytes;
+    }
+
+    /** Call it before {@link #isDueAfter} for an entry that is compressed. */
+    void noteCompressedEntry() {
+        hasCompressedEntries = true;
     }
 
     /**
@@ -43,7 +56,7 @@ final class SnapshotRule {
      */
     boolean isDueAfter(int entryBytes, long newestIndex) {
         bytes += entryBytes;
-        if (bytes < dueAtBytes) {
+        if (bytes < dueAtBytes || waitsForSegment()) {
             return false;
         }
         if (bytes < catchUpLogBytes && cutsOff(lowestMissing.getAsLong(), newestIndex)) {
@@ -54,6 +67,12 @@ final class SnapshotRule {
         return true;
     }
 
+    private boolean waitsForSegment() {
+        return hasCompressedEntries
+                && bytes < snapshotLogBytes + snapshotLogBytes / 2
+                && !isSegmentNearlyFull.getAsBoolean();
+    }
+
     /** Whether the snapshot after the newest one cuts off entries that a replica needs to get the missing one. */
     static boolean cutsOff(long missingIndex, long newestIndex) {
         return newestIndex > 0 && missingIndex - 1 <= newestIndex;
@@ -62,6 +81,7 @@ final class SnapshotRule {
     /** Counting starts again. */
     void taken() {
         bytes = 0;
+        hasCompressedEntries = false;
         dueAtBytes = snapshotLogBytes;
     }
 }

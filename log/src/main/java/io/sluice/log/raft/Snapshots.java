@@ -45,6 +45,9 @@ final class Snapshots implements AutoCloseable {
     static final String STATE_FOLDER = "state";
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
+    /** Relocation processes plain bytes, so emptying a segment of very compressible messages is not worth its cost. */
+    private static final double MIN_STORED_SHARE = 1.0 / 16;
+
     private final String log;
     private final SegmentStore store;
     private final Repairs repairs;
@@ -105,8 +108,11 @@ final class Snapshots implements AutoCloseable {
     private record Covered(List<LinkedSegment> segments, long index) {}
 
     /** Counts log bytes towards the next snapshot. */
-    void applied(int entryBytes) {
-        if (rule.isDueAfter(entryBytes, snapshotIndex)) {
+    void applied(int storedBytes, int plainBytes) {
+        if (storedBytes < plainBytes) {
+            rule.noteCompressedEntry();
+        }
+        if (rule.isDueAfter(plainBytes, snapshotIndex)) {
             var unused = take().exceptionally(failure -> {
                 LOG.warn("{}: snapshot not taken: {}", log, failure.getMessage());
                 return null;
@@ -247,12 +253,24 @@ final class Snapshots implements AutoCloseable {
     private static List<SparseSegment> weigh(LivePins pins, List<SegmentInfo> segments) {
         List<SparseSegment> weighed = new ArrayList<>(segments.size());
         for (SegmentInfo segment : segments) {
-            long bytes = segment.lastIndex() < segment.firstIndex()
-                    ? 0
-                    : pins.liveBytes(segment.firstIndex(), segment.lastIndex());
+            long bytes = segment.lastIndex() < segment.firstIndex() ? 0 : liveBytes(pins, segment);
             weighed.add(new SparseSegment(segment.firstIndex(), segment.lastIndex(), bytes, segment.sizeBytes()));
         }
         return weighed;
+    }
+
+    /**
+     * Returns the live bytes that are compared with the size of the segment's file; 0 only if nothing is live.
+     *
+     * <p>Compressed messages count with their stored size, but as a share of the bytes that were written to the file.
+     * A snapshot seals a segment early, and compressed copies may fill only a small part of it. They would otherwise be
+     * relocated again after each snapshot.
+     */
+    static long liveBytes(LivePins pins, SegmentInfo segment) {
+        long plainBytes = pins.liveBytes(segment.firstIndex(), segment.lastIndex());
+        double share = Math.max(MIN_STORED_SHARE, pins.storedShare(segment.firstIndex(), segment.lastIndex()));
+        double scale = share * segment.sizeBytes() / Math.max(1, segment.usedBytes());
+        return scale >= 1 ? plainBytes : (long) Math.ceil(plainBytes * scale);
     }
 
     private static List<String> dead(List<SegmentInfo> segments, List<SparseSegment> live) {

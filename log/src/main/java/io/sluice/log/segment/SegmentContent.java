@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * What the records of a segment amount to, built record by record while it is written or scanned, and kept in its
  * footer once it is sealed.
  *
- * <p>*Confined to:* the store's writer thread, but for {@link #offsets}.
+ * <p>*Confined to:* the store's writer thread, but for {@link #offsets} and {@link #usedBytes}.
  */
 final class SegmentContent {
     private static final int VERSION = 1;
@@ -15,6 +15,9 @@ final class SegmentContent {
     final OffsetIndex offsets;
     private long lowestKept;
     private long resetTo;
+
+    /** The offset of the newest record, which is the seal of a sealed segment. It is not in the footer. */
+    volatile int usedBytes;
 
     SegmentContent() {
         this(new OffsetIndex(), NOTHING_CUT, 0);
@@ -27,6 +30,7 @@ final class SegmentContent {
     }
 
     void add(RecordHeader header, int offset) {
+        usedBytes = offset;
         switch (header.type()) {
             case DATA, NO_OP, CONFIGURATION -> offsets.add(header.type(), header.index(), offset);
             case TRUNCATE -> cut(header.index());

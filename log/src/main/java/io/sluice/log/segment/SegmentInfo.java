@@ -8,8 +8,10 @@ package io.sluice.log.segment;
  * @param firstIndex of the entries it holds
  * @param lastIndex of the entries it holds; below {@code firstIndex} when it holds none
  * @param sizeBytes of its file
+ * @param usedBytes the bytes before its seal
  */
-public record SegmentInfo(String name, long generation, long firstIndex, long lastIndex, long sizeBytes) {
+public record SegmentInfo(
+        String name, long generation, long firstIndex, long lastIndex, long sizeBytes, long usedBytes) {
     static SegmentInfo of(Segment segment) {
         OffsetIndex offsets = segment.offsets();
         return new SegmentInfo(
@@ -17,11 +19,12 @@ public record SegmentInfo(String name, long generation, long firstIndex, long la
                 segment.header.generation(),
                 offsets.first(),
                 offsets.last(),
-                segment.header.sizeBytes());
+                segment.header.sizeBytes(),
+                segment.content.usedBytes);
     }
 
     /** The same segment, valid only up to an index. */
     public SegmentInfo upTo(long index) {
-        return new SegmentInfo(name, generation, firstIndex, Math.min(lastIndex, index), sizeBytes);
+        return new SegmentInfo(name, generation, firstIndex, Math.min(lastIndex, index), sizeBytes, usedBytes);
     }
 }

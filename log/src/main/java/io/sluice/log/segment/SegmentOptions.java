@@ -1,19 +1,33 @@
 package io.sluice.log.segment;
 
+import java.nio.ByteBuffer;
+import java.util.function.ToIntFunction;
+
 /**
  * Bounds of a {@link SegmentStore}.
  *
  * @param segmentBytes size of a segment file
  * @param spareSegments recycled files that are kept although the load does not need them
  * @param tailCacheBytes bytes of recent entries kept in memory
+ * @param plainBytes returns the size of an entry after decompression
  */
-public record SegmentOptions(int segmentBytes, int spareSegments, long tailCacheBytes) {
+public record SegmentOptions(
+        int segmentBytes, int spareSegments, long tailCacheBytes, ToIntFunction<ByteBuffer> plainBytes) {
     static final int MIN_SEGMENT_BYTES = 16 * 1024;
 
     public SegmentOptions {
         if (segmentBytes < MIN_SEGMENT_BYTES) {
             throw new IllegalArgumentException("segmentBytes " + segmentBytes + " is below " + MIN_SEGMENT_BYTES);
         }
+    }
+
+    /** For a log without compressed entries. */
+    public SegmentOptions(int segmentBytes, int spareSegments, long tailCacheBytes) {
+        this(segmentBytes, spareSegments, tailCacheBytes, ByteBuffer::remaining);
+    }
+
+    public SegmentOptions withPlainBytes(ToIntFunction<ByteBuffer> size) {
+        return new SegmentOptions(segmentBytes, spareSegments, tailCacheBytes, size);
     }
 
     /** The largest body that is sure to fit into an empty segment. */

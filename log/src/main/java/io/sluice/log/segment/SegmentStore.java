@@ -52,6 +52,7 @@ public final class SegmentStore implements AutoCloseable {
     private @Nullable IOException failure;
     private long nextSequence;
     private volatile long appendedBytes;
+    private volatile int activeBytes;
 
     private SegmentStore(
             FileLayer files, Path directory, SegmentOptions options, Maintenance maintenance, PoolOwner owner) {
@@ -61,7 +62,7 @@ public final class SegmentStore implements AutoCloseable {
         this.pool = new SegmentPool(files, directory, options, owner);
         this.segments = new SegmentList();
         this.range = new IndexRange(new SmallFile(files, directory.resolve("range")));
-        this.cache = new TailCache(options.tailCacheBytes());
+        this.cache = new TailCache(options.tailCacheBytes(), options.plainBytes());
         this.maintenance = maintenance;
         this.shared = new SnapshotSegments(files, directory, segments);
         this.released = new ReleasedFiles(files, directory, pool, shared, owner);
@@ -151,10 +152,16 @@ public final class SegmentStore implements AutoCloseable {
             }
             if (writer != null) {
                 writer.force();
+                activeBytes = writer.position();
             }
             // Callers that ask for the last entry rely on it being on disk.
             range.setLast(last);
         });
+    }
+
+    /** Returns whether the last append left at most an eighth of its segment free. Never blocks. */
+    public boolean isActiveSegmentNearlyFull() {
+        return activeBytes >= options.segmentBytes() - options.segmentBytes() / 8;
     }
 
     /** Changes whenever an append starts a segment. */

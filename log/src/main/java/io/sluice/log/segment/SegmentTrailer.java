@@ -36,7 +36,12 @@ final class SegmentTrailer {
         }
         ByteBuffer body = ByteBuffer.allocate(record.bodyLength());
         file.read(body, (long) at + RecordCodec.HEADER_BYTES);
-        return codec.bodyCrc(body.flip()) == record.bodyCrc() ? SegmentContent.decode(body) : null;
+        if (codec.bodyCrc(body.flip()) != record.bodyCrc()) {
+            return null;
+        }
+        SegmentContent content = SegmentContent.decode(body);
+        content.usedBytes = at;
+        return content;
     }
 
     /** Where the trailer says that the seal is; -1 without a trailer. */

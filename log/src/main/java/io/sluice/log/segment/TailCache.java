@@ -2,10 +2,12 @@ package io.sluice.log.segment;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest entries in memory, the very buffers that were appended, bounded in bytes and in number.
+ * The newest entries in memory, the very buffers that were appended, bounded in bytes and in number. A compressed entry
+ * also counts with its plain size, since the machine keeps that form for as long as the entry is here.
  *
  * <p>*Confined to:* one writer; {@link #get} from any thread without a lock: a slot is looked up by index and says
  * whose it is.
@@ -15,11 +17,13 @@ final class TailCache {
 
     private final AtomicReferenceArray<@Nullable LogRecord> slots = new AtomicReferenceArray<>(SLOTS);
     private final long maxBytes;
+    private final ToIntFunction<ByteBuffer> plainBytes;
     private long bytes;
     private long first = 1;
     private long next = 1;
 
-    TailCache(long maxBytes) {
+    TailCache(long maxBytes, ToIntFunction<ByteBuffer> plainBytes) {
+        this.plainBytes = plainBytes;
         this.maxBytes = maxBytes;
     }
 
@@ -62,9 +66,10 @@ final class TailCache {
         bytes -= record == null ? 0 : size(record);
     }
 
-    private static long size(LogRecord record) {
+    private long size(LogRecord record) {
         ByteBuffer body = record.body();
-        return 64L + body.remaining();
+        int plain = record.type() == RecordType.DATA ? plainBytes.applyAsInt(body) : 0;
+        return 64L + body.remaining() + (plain > body.remaining() ? plain : 0);
     }
 
     private static int slot(long index) {

@@ -48,7 +48,7 @@ final class InstalledOverOwnLogTest {
     private static void restore(SegmentStore store, ListMachine machine, Path snapshot, long index, boolean resets)
             throws IOException {
         Repairs repairs = new Repairs("shard-0", FileLayer.disk(), null);
-        SnapshotRule rule = new SnapshotRule(ReplicaGroup.settings(1 << 20, 1 << 20, 1 << 20), () -> 0);
+        SnapshotRule rule = new SnapshotRule(ReplicaGroup.settings(1 << 20, 1 << 20, 1 << 20), () -> 0, () -> true);
         HeldSpace held = new HeldSpace(Path.of("unused"), 0, () -> Long.MAX_VALUE, () -> false);
         try (Snapshots snapshots =
                 new Snapshots("shard-0", store, repairs, rule, 50, new Snapshots.Disk(bytes -> {}, held))) {

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 
 final class SnapshotRuleTest {
     private final AtomicLong missing = new AtomicLong(Long.MAX_VALUE);
-    private final SnapshotRule rule = new SnapshotRule(ReplicaGroup.settings(800, 2000, 1), missing::get);
+    private boolean isSegmentNearlyFull;
+    private final SnapshotRule rule =
+            new SnapshotRule(ReplicaGroup.settings(800, 2000, 1), missing::get, () -> isSegmentNearlyFull);
 
     private int bytesUntilDue(long newestIndex) {
         int bytes = 0;
@@ -21,6 +23,17 @@ final class SnapshotRuleTest {
     void isDueAfterSoManyBytesAndAgain() {
         assertThat(bytesUntilDue(0)).isEqualTo(800);
         assertThat(bytesUntilDue(100)).isEqualTo(800);
+    }
+
+    @Test
+    void waitsBoundedForTheEndOfASegmentWithCompressedEntries() {
+        rule.noteCompressedEntry();
+        assertThat(bytesUntilDue(0)).isEqualTo(1_200);
+        assertThat(bytesUntilDue(0)).isEqualTo(800);
+
+        rule.noteCompressedEntry();
+        isSegmentNearlyFull = true;
+        assertThat(bytesUntilDue(0)).isEqualTo(800);
     }
 
     @Test

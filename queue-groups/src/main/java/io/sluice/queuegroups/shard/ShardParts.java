@@ -4,6 +4,7 @@ import io.sluice.config.LogSettings;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.Contention;
@@ -24,6 +25,7 @@ import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
 import io.sluice.queuegroups.shard.compaction.AbortedShedder;
 import io.sluice.queuegroups.shard.compaction.Compactor;
+import io.sluice.queuegroups.shard.compress.EntryCompressor;
 import io.sluice.queuegroups.shard.dispatch.Bodies;
 import io.sluice.queuegroups.shard.dispatch.BodyFailures;
 import io.sluice.queuegroups.shard.dispatch.DepartureReader;
@@ -59,6 +61,7 @@ import io.vertx.core.Context;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,9 +146,19 @@ final class ShardParts {
         this.requests = new ShardRequests(context, replica, node, leader, internalResponses, shardStats);
         if (!ShardNumbers.isMemoryShard(shard)) {
             ShardMeters.watch(env.meters(), shard, machine);
-            leader.sealWith(
-                    new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey, machine::machineVersion));
+            encryptAndCompress();
         }
+    }
+
+    private void encryptAndCompress() {
+        LongPredicate compresses = tenantId ->
+                env.tenants().compresses(tenantId) && FormatFeature.COMPRESSION.isIn(machine.machineVersion());
+        leader.sealWith(new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey, machine::machineVersion)
+                .compressing(compresses));
+        leader.compressWith(new EntryCompressor(
+                compresses,
+                (tenantId, plainBytes, storedBytes) ->
+                        node.stats().tenant(tenantId).compressed(plainBytes, storedBytes)));
     }
 
     /** Connects these parts to the machine; blocks while an entry is being applied. */

@@ -33,7 +33,8 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
     }
 
     StoredMessageReader messages(NodeParts node) {
-        LoggedMessages logged = new LoggedMessages(log.reader(), node.env().tenants()::storageKey);
+        LoggedMessages logged = new LoggedMessages(
+                machine.plainEntries().of(log.reader()), node.env().tenants()::storageKey);
         return new StoredMessageReader(logged, node.threads().bodies());
     }
 

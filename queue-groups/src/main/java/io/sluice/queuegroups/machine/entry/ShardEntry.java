@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * describes.
  */
 public final class ShardEntry {
-    static final int VERSION = 1;
+    public static final int VERSION = 1;
     /** The kind of an entry that is a plain list of commands. */
     static final int KIND_COMMANDS = 1;
     /**
@@ -16,17 +16,33 @@ public final class ShardEntry {
      * encrypted, followed by a trailer that the machine does not read.
      */
     static final int KIND_SEALED = 2;
+    /**
+     * The kind of a compressed entry, from format version 6 on. It has another header, and wraps an entry of another
+     * kind. The replica decompresses it before the machine or any reader sees it.
+     */
+    public static final int KIND_COMPRESSED = 3;
+    /** The kind of a sealed entry in which some bodies were compressed before encryption, from format version 6 on. */
+    static final int KIND_SEALED_COMPRESSED = 4;
 
     public static final int HEADER_BYTES = 14;
 
     private ShardEntry() {}
 
     public static boolean isSealed(ByteBuffer entry) {
-        return entry.remaining() >= HEADER_BYTES && entry.get(entry.position() + 1) == KIND_SEALED;
+        return hasKind(entry, KIND_SEALED) || hasCompressedBodies(entry);
+    }
+
+    /** Returns whether the entry is sealed, and some of its bodies must be decompressed after their decryption. */
+    public static boolean hasCompressedBodies(ByteBuffer entry) {
+        return hasKind(entry, KIND_SEALED_COMPRESSED);
+    }
+
+    private static boolean hasKind(ByteBuffer entry, int kind) {
+        return entry.remaining() >= HEADER_BYTES && entry.get(entry.position() + 1) == kind;
     }
 
     /** Sets the kind of an entry to sealed. The entry must begin at position 0 of the buffer. */
-    public static void markSealed(ByteBuffer entry) {
-        entry.put(1, (byte) KIND_SEALED);
+    public static void markSealed(ByteBuffer entry, boolean hasCompressedBodies) {
+        entry.put(1, (byte) (hasCompressedBodies ? KIND_SEALED_COMPRESSED : KIND_SEALED));
     }
 }

@@ -7,6 +7,8 @@ import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
+import io.sluice.queuegroups.shard.compress.EntryCompressor;
 import io.sluice.queuegroups.shard.seal.EntrySealer;
 import io.sluice.queuegroups.shard.seal.SealedBodyException;
 import io.vertx.core.Context;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * tenant waits for all entries in flight. Under {@link Contention}, the same applies to the commands of
  * {@link HeavyTenants}. Their share of an entry's work and disk time counts towards their next pause.
  *
- * <p><em>Invariants:</em> the entries in flight have at most the bytes of {@code inFlightEntries} entries of the
+ * <p><em>Invariants:</em> the entries in flight have at most the plain bytes of {@code inFlightEntries} entries of the
  * maximum size. The outcome of every command is reported exactly once.
  *
  * <p><em>Confined to:</em> the shard's context.
@@ -60,6 +62,7 @@ public final class Proposer {
     private final Listener listener;
     private final LongSupplier clockMs;
     private EntrySealer sealer = EntrySealer.off();
+    private EntryCompressor compressor = EntryCompressor.off();
     private Outages outages = new Outages(() -> 0, () -> 1, () -> true);
     private BooleanSupplier isHeld = () -> false;
     private int inFlightCount;
@@ -133,6 +136,11 @@ public final class Proposer {
     /** Call it before the first command. */
     public void sealWith(EntrySealer encrypting) {
         sealer = encrypting;
+    }
+
+    /** Call it before the first command. */
+    public void compressWith(EntryCompressor compressing) {
+        compressor = compressing;
     }
 
     /** Call it before the first command. Without it, no outage is logged. */
@@ -264,7 +272,7 @@ public final class Proposer {
             disk.begin();
         }
         // By their size alone, hundreds of entries with a few slow commands each could be in flight.
-        int flightBytes = Math.max(sizeBytes, gathered.timeBytes);
+        int flightBytes = Math.max(CompressedEntry.plainBytes(entry), gathered.timeBytes);
         countInFlight(1, flightBytes, startNs);
         appended(entry).whenComplete((index, failure) -> {
             long applyBeganNs = contention.nowNs() - listener.lastApplyNs();
@@ -332,7 +340,7 @@ public final class Proposer {
             add(writer, command);
         }
         writer.finish(entryMs);
-        return sealer.seal(target);
+        return compressor.compress(sealer.seal(target));
     }
 
     private static void add(ShardEntryWriter writer, ShardCommand command) {

@@ -15,6 +15,7 @@ import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Outages;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.compress.EntryCompressor;
 import io.sluice.queuegroups.shard.dispatch.EventOutbox;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.sluice.queuegroups.shard.seal.EntrySealer;
@@ -117,6 +118,11 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     /** Has bodies encrypted before they are logged. */
     public void sealWith(EntrySealer sealer) {
         proposer.sealWith(sealer);
+    }
+
+    /** Call it before the first command. */
+    public void compressWith(EntryCompressor compressor) {
+        proposer.compressWith(compressor);
     }
 
     /** Appends no entry while the condition holds. */

@@ -45,6 +45,10 @@ public final class Relocator {
     private boolean working;
     private boolean movedInRound;
     private int stepsSinceSnapshot;
+    private int stepsSinceWeighing;
+    /** The stored bytes for each plain byte of the live messages, as last computed. */
+    private double storedShare = 1;
+
     private long seenSnapshotIndex;
     private long seenTerm;
     /** The newest snapshot when a replica began to catch up; -1 while none does. */
@@ -85,10 +89,11 @@ public final class Relocator {
     /**
      * Called about once a second while the shard leads here. Leaves alone what groups that move need.
      *
-     * @param liveBytes message bytes that the state refers to, as last reported
+     * @param liveBytes plain message bytes that the state refers to, as last reported
      */
     public void step(long liveBytes) {
         stepsSinceSnapshot++;
+        updateStoredShare();
         if (working) {
             return;
         }
@@ -125,10 +130,20 @@ public final class Relocator {
         }
     }
 
+    private void updateStoredShare() {
+        if (!machine.hasCompressedEntries()) {
+            storedShare = 1;
+        } else if (++stepsSinceWeighing >= STEPS_BETWEEN_SNAPSHOTS) {
+            stepsSinceWeighing = 0;
+            context.executeBlocking(machine::storedShare, false).onSuccess(share -> storedShare = share);
+        }
+    }
+
     private boolean isMostlyDead(LogStatus status, long liveBytes) {
         long sealedBytes = (status.segmentCount() - 1) * limits.segmentBytes();
         // Also without new entries, for the second snapshot of a pair.
-        return status.appliedIndex() >= status.firstIndex() && deadSpace.wantsSnapshot(sealedBytes, liveBytes);
+        return status.appliedIndex() >= status.firstIndex()
+                && deadSpace.wantsSnapshot(sealedBytes, (long) (liveBytes * storedShare));
     }
 
     private void finish(Future<?> work) {

@@ -17,6 +17,9 @@ import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.state.Snapshot;
 import io.sluice.queuegroups.machine.store.IndexPages;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
+import io.sluice.queuegroups.shard.compress.CompressionRatios;
+import io.sluice.queuegroups.shard.compress.PlainEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -50,6 +53,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardStateMachine implements LogStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(ShardStateMachine.class);
     private static final String SNAPSHOT_FILE = "machine";
+    private static final String RATIOS_FILE = "compression";
 
     private final MachineLimits limits;
 
@@ -64,7 +68,10 @@ public final class ShardStateMachine implements LogStateMachine {
     private final ConcurrentHashMap<Long, SelectorWork.Use> selectorWork = new ConcurrentHashMap<>();
 
     private final ConcurrentHashMap<Long, TenantCounts> counts = new ConcurrentHashMap<>();
+    private final PlainEntries plainEntries = new PlainEntries();
     private ShardMachine machine;
+    private CompressionRatios ratios = new CompressionRatios();
+    private volatile boolean hasCompressedEntries;
     private volatile @Nullable LogReader log;
     private volatile LongConsumer pageReads = count -> {};
     private @Nullable EffectSink sink;
@@ -146,11 +153,21 @@ public final class ShardStateMachine implements LogStateMachine {
         pageReads.accept(1);
         LogReader reader = log;
         try {
-            ByteBuffer entry = reader == null ? null : reader.read(index);
+            ByteBuffer entry = reader == null ? null : plainEntries.of(reader).read(index);
             return entry == null ? null : EntryMessages.withoutBodies(entry).slice(ordinal, 1);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
+    }
+
+    /** Returns the decompressor through which this replica's entries must be read. Any thread. */
+    public PlainEntries plainEntries() {
+        return plainEntries;
+    }
+
+    @Override
+    public int plainBytes(ByteBuffer entry) {
+        return CompressedEntry.plainBytes(entry);
     }
 
     /** The counter is told of each index page that is read from now on. Any thread. */
@@ -171,7 +188,11 @@ public final class ShardStateMachine implements LogStateMachine {
     @Override
     public void apply(long index, ByteBuffer entry) {
         long startNs = steadyNs.getAsLong();
-        alone(() -> applyNow(index, entry));
+        ByteBuffer plain = plainEntries.forApply(index, entry, term == 0 ? null : log);
+        alone(() -> {
+            ratios.add(index, plain.remaining(), entry.remaining());
+            applyNow(index, plain);
+        });
         lastApplyNs = steadyNs.getAsLong() - startNs;
     }
 
@@ -231,21 +252,34 @@ public final class ShardStateMachine implements LogStateMachine {
             inSteps(abandoned::step);
         }
         Snapshot snapshot = read(ShardMachine::capture);
+        byte[] encodedRatios = read(this::encodeRatios);
         unwritten = snapshot;
         return (directory, pace) -> {
             unwritten = null;
             inSteps(snapshot::step);
-            write(snapshot, directory.resolve(SNAPSHOT_FILE), pace);
+            write(snapshot.parts(), directory.resolve(SNAPSHOT_FILE), pace);
+            if (encodedRatios.length > 0) {
+                write(List.of(ByteBuffer.wrap(encodedRatios)), directory.resolve(RATIOS_FILE), pace);
+            }
         };
+    }
+
+    /** Returns no bytes if no live message is in a compressed entry. */
+    private byte[] encodeRatios(ShardMachine now) {
+        ratios.removeDead(now.ledgers()::liveBytes);
+        return ratios.isEmpty() ? new byte[0] : ratios.encode();
     }
 
     @Override
     public void restore(Path directory) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(SNAPSHOT_FILE)));
+        Path ratiosFile = directory.resolve(RATIOS_FILE);
+        byte[] encodedRatios = Files.exists(ratiosFile) ? Files.readAllBytes(ratiosFile) : new byte[0];
         try {
             ShardMachine restored = ShardMachine.restore(bytes, this::loggedMessage);
             alone(() -> {
                 machine = restored;
+                ratios = CompressionRatios.decode(encodedRatios);
                 counts.clear();
                 publishStats();
                 changeCount = ++changes;
@@ -276,6 +310,7 @@ public final class ShardStateMachine implements LogStateMachine {
         wantsLimits = wantsLimits(machine);
         machineVersion = machine.machineVersion();
         fixedFrom = machine.moves().noRelocationFromIndex();
+        hasCompressedEntries = !ratios.isEmpty();
         fanOuts = machine.fanOuts();
         selectorFilterTenants = machine.selectorScans().tenants();
         publishHash();
@@ -318,7 +353,28 @@ public final class ShardStateMachine implements LogStateMachine {
 
     @Override
     public LivePins livePins() {
-        return exportHolds.beside(machine.ledgers()::liveBytes);
+        LivePins pins = exportHolds.beside(machine.ledgers()::liveBytes);
+        return new LivePins() {
+            @Override
+            public long liveBytes(long firstIndex, long lastIndex) {
+                return pins.liveBytes(firstIndex, lastIndex);
+            }
+
+            @Override
+            public double storedShare(long firstIndex, long lastIndex) {
+                return ratios.storedShare(pins, firstIndex, lastIndex);
+            }
+        };
+    }
+
+    /** Returns whether live messages may be in compressed entries. Any thread. */
+    public boolean hasCompressedEntries() {
+        return hasCompressedEntries;
+    }
+
+    /** Returns the stored bytes for each plain byte of all live messages, from 0 to 1. Any thread that may wait. */
+    public double storedShare() {
+        return read(now -> ratios.storedShare(now.ledgers()::liveBytes, 0, Long.MAX_VALUE));
     }
 
     /** Any thread. */
@@ -463,9 +519,9 @@ public final class ShardStateMachine implements LogStateMachine {
         }
     }
 
-    private static void write(Snapshot snapshot, Path file, WritePace pace) throws IOException {
+    private static void write(List<ByteBuffer> parts, Path file, WritePace pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            for (ByteBuffer part : snapshot.parts()) {
+            for (ByteBuffer part : parts) {
                 pace.await(part.remaining());
                 while (part.hasRemaining()) {
                     channel.write(part);

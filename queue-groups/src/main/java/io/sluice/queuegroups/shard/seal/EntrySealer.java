@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.machine.entry.CommandReader;
 import io.sluice.queuegroups.machine.entry.MessageArea;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
 import io.sluice.queuegroups.shard.seal.SealTrailer.Span;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ public final class EntrySealer {
     /** A span ends with the message that reaches this. A reader of one message decrypts its whole span. */
     private static final int MIN_SPAN_BYTES = 16 << 10;
 
+    /** The same for a tenant with compression. Each span is compressed on its own, and a larger one shrinks more. */
+    private static final int MIN_COMPRESSED_SPAN_BYTES = 64 << 10;
+
     private static final int MAX_SPANS_OF_COMMAND = 64;
     /** The maximum number of bytes that sealing adds to an entry with one command. */
     public static final int MAX_BYTES_FOR_ONE =
@@ -43,6 +48,7 @@ public final class EntrySealer {
     private final byte[] salt = new byte[SealTrailer.SALT_BYTES];
     private final Map<Long, SecretKey> entryKeys = new HashMap<>();
     private @Nullable SpanCipher cipher;
+    private LongPredicate compresses = tenantId -> false;
     private boolean seals;
     private int maxSpans;
 
@@ -51,6 +57,12 @@ public final class EntrySealer {
         this.version = version;
         this.enabled = enabled;
         this.tenantKeys = tenantKeys;
+    }
+
+    /** Makes this sealer compress the bodies of these tenants before it encrypts them. */
+    public EntrySealer compressing(LongPredicate tenants) {
+        compresses = tenants;
+        return this;
     }
 
     /** Leaves every entry as it is. */
@@ -109,27 +121,31 @@ public final class EntrySealer {
     public ByteBuffer seal(ByteBuffer target) {
         List<Span> spans = maxSpans == 0 ? List.of() : spans(target.slice(0, target.position()));
         if (!spans.isEmpty()) {
-            for (Span span : spans) {
-                cipher().seal(target, span, Objects.requireNonNull(entryKeys.get(span.tenantId())));
-            }
-            ShardEntry.markSealed(target);
+            spans.replaceAll(
+                    span -> cipher().seal(target, span, Objects.requireNonNull(entryKeys.get(span.tenantId()))));
+            ShardEntry.markSealed(target, spans.stream().anyMatch(Span::compressed));
             new SealTrailer(salt, spans).write(target);
         }
         return target.slice(0, target.position());
     }
 
-    private static List<Span> spans(ByteBuffer entry) {
+    private List<Span> spans(ByteBuffer entry) {
+        // A compressed span saves space only in an entry that is then compressed too.
+        boolean fits = entry.remaining() + trailerBytes() <= CompressedEntry.MAX_PLAIN_BYTES;
         List<Span> spans = new ArrayList<>();
         CommandReader command = new CommandReader(entry);
         while (command.next()) {
             MessageArea area = MessageArea.of(command);
             int start = area.position();
-            int minBytes = Math.max(MIN_SPAN_BYTES, 1 + (command.payloadEnd() - start) / MAX_SPANS_OF_COMMAND);
+            boolean compressed = fits && area.count() > 0 && compresses.test(command.tenantId());
+            int minBytes = Math.max(
+                    compressed ? MIN_COMPRESSED_SPAN_BYTES : MIN_SPAN_BYTES,
+                    1 + (command.payloadEnd() - start) / MAX_SPANS_OF_COMMAND);
             int end = start;
             for (int left = area.count(); left > 0; left--) {
                 end += MessageFormat.sizeBytes(entry, end);
                 if (end - start >= minBytes || left == 1) {
-                    spans.add(new Span(command.tenantId(), start, end, new byte[SealTrailer.TAG_BYTES]));
+                    spans.add(new Span(command.tenantId(), start, end, compressed, new byte[SealTrailer.TAG_BYTES]));
                     start = end;
                 }
             }

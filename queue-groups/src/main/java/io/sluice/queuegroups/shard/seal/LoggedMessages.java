@@ -23,15 +23,16 @@ public final class LoggedMessages {
     private final LongFunction<@Nullable SecretKey> tenantKeys;
     private final ThreadLocal<SpanCipher> ciphers = ThreadLocal.withInitial(SpanCipher::new);
 
+    /** @param log returns plain entries; see {@link io.sluice.queuegroups.shard.compress.PlainEntries} */
     public LoggedMessages(LogReader log, LongFunction<@Nullable SecretKey> tenantKeys) {
         this.log = log;
         this.tenantKeys = tenantKeys;
     }
 
-    /** As {@link LogReader#cached}. */
+    /** As {@link LogReader#cached}, but also null if bodies must be decompressed, which no event loop should do. */
     public @Nullable EntryMessages cached(long index) {
         ByteBuffer entry = log.cached(index);
-        return entry == null ? null : messagesOf(entry);
+        return entry == null || ShardEntry.hasCompressedBodies(entry) ? null : messagesOf(entry);
     }
 
     /** As {@link LogReader#read}. */
@@ -83,6 +84,23 @@ public final class LoggedMessages {
                     opened.set(i);
                 }
                 at = span.end();
+            }
+        }
+
+        @Override
+        public void openCompressed() {
+            for (Span span : trailer.spans()) {
+                if (span.compressed()) {
+                    tryOpen(span);
+                }
+            }
+        }
+
+        private void tryOpen(Span span) {
+            try {
+                open(span.start(), span.end());
+            } catch (SealedBodyException ignored) {
+                // The span may belong to another tenant. Only a reader of its messages must get this failure.
             }
         }
 

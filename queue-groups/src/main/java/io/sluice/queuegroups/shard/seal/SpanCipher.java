@@ -1,9 +1,12 @@
 package io.sluice.queuegroups.shard.seal;
 
 import io.sluice.protocol.MessageFormat;
+import io.sluice.queuegroups.shard.compress.BlockCodec;
 import io.sluice.queuegroups.shard.seal.SealTrailer.Span;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -16,7 +19,13 @@ import javax.crypto.spec.SecretKeySpec;
  * bodies.
  *
  * <p>The AES key is HMAC-SHA256 of the entry's salt under the tenant's key, and the nonce is the span's position. So no
- * pair of them repeats, whichever leader or restored copy of a cluster writes. <em>Confined to:</em> one thread.
+ * pair of them repeats, whichever leader or restored copy of a cluster writes.
+ *
+ * <p>A compressed span has less ciphertext than room. Its checksums and bodies then hold {@code u32 length}, the
+ * ciphertext, and zeros, which the compression of the entry removes. The length is part of the nonce, so it is
+ * authenticated.
+ *
+ * <p><em>Confined to:</em> one thread.
  */
 final class SpanCipher {
     private static final int NONCE_BYTES = 12;
@@ -26,6 +35,7 @@ final class SpanCipher {
 
     private final byte[] inScratch = new byte[SCRATCH_BYTES];
     private final byte[] outScratch = new byte[SCRATCH_BYTES];
+    private final BlockCodec codec = new BlockCodec();
     private final Cipher cipher;
     private final Mac mac;
 
@@ -52,27 +62,70 @@ final class SpanCipher {
         }
     }
 
-    /** Fills in the span's tag. */
-    void seal(ByteBuffer entry, Span span, SecretKey key) {
+    /**
+     * Returns the span as it was sealed, with its tag.
+     *
+     * @param span is compressed if it asks for that, and if that saves enough
+     */
+    Span seal(ByteBuffer entry, Span span, SecretKey key) {
         byte[] plain = room(inScratch, span);
         int bytes = gather(entry, span, plain);
-        byte[] sealed = run(Cipher.ENCRYPT_MODE, key, span, plain, bytes);
-        System.arraycopy(sealed, bytes, span.tag(), 0, SealTrailer.TAG_BYTES);
-        scatter(sealed, entry, span);
+        byte[] block = span.compressed() ? codec.compress(plain, 0, bytes) : null;
+        if (block == null) {
+            byte[] sealed = run(Cipher.ENCRYPT_MODE, key, span, 0, plain, bytes);
+            System.arraycopy(sealed, bytes, span.tag(), 0, SealTrailer.TAG_BYTES);
+            scatter(sealed, entry, span);
+            return new Span(span.tenantId(), span.start(), span.end(), false, span.tag());
+        }
+        byte[] sealed = run(Cipher.ENCRYPT_MODE, key, span, block.length, block, block.length);
+        System.arraycopy(sealed, block.length, span.tag(), 0, SealTrailer.TAG_BYTES);
+        ByteBuffer.wrap(plain).putInt(block.length).put(sealed, 0, block.length);
+        Arrays.fill(plain, Integer.BYTES + block.length, bytes, (byte) 0);
+        scatter(plain, entry, span);
+        return span;
     }
 
     /** @throws SealedBodyException if the tag does not fit; the entry then stays as it is */
     void open(ByteBuffer entry, Span span, SecretKey key) {
         byte[] sealed = room(inScratch, span);
         int bytes = gather(entry, span, sealed);
+        if (span.compressed()) {
+            decryptAndDecompress(sealed, bytes, span, key);
+            scatter(sealed, entry, span);
+            return;
+        }
         System.arraycopy(span.tag(), 0, sealed, bytes, SealTrailer.TAG_BYTES);
-        scatter(run(Cipher.DECRYPT_MODE, key, span, sealed, bytes + SealTrailer.TAG_BYTES), entry, span);
+        scatter(run(Cipher.DECRYPT_MODE, key, span, 0, sealed, bytes + SealTrailer.TAG_BYTES), entry, span);
     }
 
-    private byte[] run(int mode, SecretKey key, Span span, byte[] in, int bytes) {
+    /** Replaces the first {@code bytes} of the gathered span with its plain checksums and bodies. */
+    private void decryptAndDecompress(byte[] gathered, int bytes, Span span, SecretKey key) {
+        int blockBytes = ByteBuffer.wrap(gathered).getInt();
+        if (blockBytes <= 0 || blockBytes > bytes - Integer.BYTES) {
+            throw altered(span);
+        }
+        System.arraycopy(gathered, Integer.BYTES, gathered, 0, blockBytes);
+        System.arraycopy(span.tag(), 0, gathered, blockBytes, SealTrailer.TAG_BYTES);
+        byte[] block = run(Cipher.DECRYPT_MODE, key, span, blockBytes, gathered, blockBytes + SealTrailer.TAG_BYTES);
+        try {
+            BlockCodec.decompress(Arrays.copyOf(block, blockBytes), gathered, 0, bytes);
+        } catch (IOException e) {
+            throw new SealedBodyException(
+                    "bodies of tenant " + span.tenantId() + " cannot be decompressed: " + e.getMessage());
+        }
+    }
+
+    private static SealedBodyException altered(Span span) {
+        return new SealedBodyException("bodies of tenant " + span.tenantId()
+                + " were altered on disk, or encrypted with another key: replace this replica");
+    }
+
+    /** @param blockBytes the length of the compressed bodies, or 0 if they are not compressed */
+    private byte[] run(int mode, SecretKey key, Span span, int blockBytes, byte[] in, int bytes) {
         byte[] nonce = ByteBuffer.allocate(NONCE_BYTES)
                 .putInt(span.start())
                 .putInt(span.end())
+                .putInt(blockBytes)
                 .array();
         byte[] out = room(outScratch, span);
         try {
@@ -80,8 +133,7 @@ final class SpanCipher {
             cipher.doFinal(in, 0, bytes, out, 0);
             return out;
         } catch (AEADBadTagException e) {
-            throw new SealedBodyException("bodies of tenant " + span.tenantId()
-                    + " were altered on disk, or encrypted with another key: replace this replica");
+            throw altered(span);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("AES-GCM refused a key or a nonce", e);
         }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One tenant's meters over all shards of this node. The gauges of its stored data appear once the tenant first stores
@@ -43,6 +44,7 @@ public final class TenantShardStats {
     private final AtomicLong logWaitNs = new AtomicLong();
     private volatile TenantTotals totals = TenantTotals.NONE;
     private boolean shown;
+    private @Nullable CompressionMeters compression;
 
     TenantShardStats(TenantMeters meters, DoubleSupplier hungCount) {
         this.hungCount = hungCount;
@@ -89,6 +91,14 @@ public final class TenantShardStats {
         logCommands.add(count);
         logBytes.add(sizeBytes);
         addTime(logWaitMs, logWaitNs, waitedNs);
+    }
+
+    /** Counts commands that were logged while the tenant had compression. The first call creates the meters. */
+    public synchronized void compressed(long plainBytes, long storedBytes) {
+        if (compression == null) {
+            compression = new CompressionMeters(meters);
+        }
+        compression.add(plainBytes, storedBytes);
     }
 
     /** A shard's leader took this long to apply commands of the tenant. */

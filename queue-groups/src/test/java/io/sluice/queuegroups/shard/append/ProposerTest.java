@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
+import io.sluice.queuegroups.shard.compress.EntryCompressor;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -78,6 +79,25 @@ class ProposerTest {
         finishOne();
         assertThat(appended).hasSize(6);
         assertThat(entryBytes).hasSize(7).allMatch(bytes -> bytes > 250 << 10);
+    }
+
+    @Test
+    void aFloodOfZerosHasNoMorePlainBytesInFlightWithCompression() {
+        proposer = proposer(5 * 256 << 10);
+        proposer.compressWith(new EntryCompressor(tenantId -> true, (tenantId, plainBytes, storedBytes) -> {}));
+        flood();
+        proposer.pump();
+
+        assertThat(entryBytes).hasSize(6).allMatch(bytes -> bytes < 1_000);
+    }
+
+    @Test
+    void aFloodPausesAfterAnEntryThatWasSlowToCompress() {
+        proposer.compressWith(
+                new EntryCompressor(tenantId -> tenantId == FLOOD, (tenantId, plain, stored) -> nowMs += 10));
+        floodBesideVictim(0, 0);
+
+        assertThat(heavy.pauseMs()).isPositive();
     }
 
     @Test

@@ -20,6 +20,8 @@ import io.sluice.queuegroups.machine.CommandCheck;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
+import io.sluice.queuegroups.shard.compress.EntryCompressor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -76,6 +78,10 @@ class SealedEntriesTest {
     }
 
     private EntryMessages read(ByteBuffer entry) throws IOException {
+        return logged(entry).read(1);
+    }
+
+    private LoggedMessages logged(ByteBuffer entry) {
         LogReader log = new LogReader() {
             @Override
             public ByteBuffer cached(long index) {
@@ -87,7 +93,7 @@ class SealedEntriesTest {
                 return entry;
             }
         };
-        return new LoggedMessages(log, keys::get).read(1);
+        return new LoggedMessages(log, keys::get);
     }
 
     private static String text(ByteBuffer bytes) {
@@ -174,6 +180,58 @@ class SealedEntriesTest {
         for (EntrySealer each : List.of(sealer, EntrySealer.off())) {
             assertThat(read(pack(each, publish(1, List.of(forged)))).slice(0, 1))
                     .isEqualTo(forged);
+        }
+    }
+
+    private static List<ByteBuffer> orders(int count) {
+        Random random = new Random(count);
+        return Stream.generate(() -> message("a secret order with the usual fields, ".repeat(6) + random.nextInt()))
+                .limit(count)
+                .toList();
+    }
+
+    @Test
+    void compressesBodiesBeforeItEncryptsThem() throws IOException {
+        ShardCommand[] commands = {publish(1, orders(700)), publish(2, orders(9)), publish(1, orders(1))};
+        EntryCompressor compressor = new EntryCompressor(tenantId -> tenantId == 1, (tenantId, plain, stored) -> {});
+        ByteBuffer onlyEncrypted = pack(sealer, commands);
+        ByteBuffer sealed = pack(sealer.compressing(tenantId -> tenantId == 1), commands);
+        ByteBuffer stored = compressor.compress(sealed);
+
+        assertThat(stored.remaining())
+                .isLessThan(compressor.compress(onlyEncrypted).remaining() / 5);
+        assertThat(text(sealed)).contains("visible").doesNotContain("secret");
+        assertThat(ShardEntry.isSealed(sealed)).isTrue();
+        EntryMessages plain = EntryMessages.of(pack(EntrySealer.off(), commands));
+        EntryMessages opened = read(CompressedEntry.decompress(stored));
+        assertThat(opened.slice(400, 1)).isEqualTo(plain.slice(400, 1));
+        assertThat(opened.slice(0, 710)).isEqualTo(plain.slice(0, 710));
+    }
+
+    @Test
+    void compressedBodiesAreOpenedBeforeAnEventLoopGetsThem() throws IOException {
+        ByteBuffer entry = pack(sealer.compressing(tenantId -> true), publish(1, orders(9)), publish(2, orders(9)));
+        assertThat(logged(entry).cached(1)).isNull();
+
+        keys.remove(1L);
+        EntryMessages opened = read(entry).decompressed();
+        keys.remove(2L);
+        assertThat(opened.slice(9, 1)).isEqualTo(orders(9).get(0));
+        assertThatThrownBy(() -> opened.slice(0, 1)).hasMessageContaining("tenant 1 has no storage key");
+    }
+
+    @Test
+    void refusesAnAlteredLengthFlagOrCiphertextOfACompressedSpan() {
+        ShardCommand command = publish(1, orders(9));
+        ByteBuffer entry = pack(sealer.compressing(tenantId -> true), command);
+        int start = SealTrailer.read(entry).spans().get(0).start();
+        int lengthAt = start + MessageFormat.FIXED_BYTES - Integer.BYTES;
+        int flagAt = ShardEntry.HEADER_BYTES + command.sizeBytes() + Long.BYTES + Integer.BYTES;
+        for (int at :
+                new int[] {lengthAt, lengthAt + 1, lengthAt + 3, flagAt, MessageFormat.bodyPosition(entry, start)}) {
+            entry.put(at, (byte) (entry.get(at) ^ 0x80));
+            assertThatThrownBy(() -> read(entry).slice(0, 1), "byte %d", at).hasMessageContaining("altered on disk");
+            entry.put(at, (byte) (entry.get(at) ^ 0x80));
         }
     }
 
