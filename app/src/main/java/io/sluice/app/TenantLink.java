@@ -199,8 +199,7 @@ final class TenantLink implements TenantLookup, UsageListener {
 
     @Override
     public boolean compresses(long tenantId) {
-        TenantView tenant = directory.tenant(tenantId);
-        return tenant != null && tenant.compresses();
+        return directory.compresses(tenantId);
     }
 
     @Override

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 final class ChangeDoorTest {
     /** Any other method of the shards counts as one that changes them, also a new one. */
     private static final Set<String> READERS =
-            Set.of("ask", "census", "count", "localize", "policiesOf", "stats", "subscriptions");
+            Set.of("ask", "census", "count", "loadZstd", "localize", "policiesOf", "stats", "subscriptions");
 
     /** Any other member of {@link ShardQuestion} counts as a change, also a new constant and the constructor. */
     private static final Set<String> QUESTIONS = Set.of(

@@ -87,6 +87,12 @@ public interface Directory {
         return false;
     }
 
+    /** Whether the tenant has compression. It may also be a tenant that is being imported, or is soft-deleted. */
+    default boolean compresses(long tenantId) {
+        TenantView tenant = tenant(tenantId);
+        return tenant != null && tenant.compresses();
+    }
+
     /** Rises after each change of a tenant. */
     default long changeCount() {
         return 0;

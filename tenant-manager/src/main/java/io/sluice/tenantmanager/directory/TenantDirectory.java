@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItems;
+import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
 import io.sluice.tenantmanager.control.tenants.TenantKeys;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -126,6 +127,25 @@ public final class TenantDirectory implements Directory {
     public boolean isKept(long groupId, long queueId) {
         DeletedItems items = state.offboarding().items();
         return state.has(FormatFeature.KEPT_RESULTS) && (items.keeps(groupId) || items.keeps(queueId));
+    }
+
+    @Override
+    public boolean compresses(long tenantId) {
+        if (!state.hasUsedCompression()) {
+            return false;
+        }
+        TenantView living = tenant(tenantId);
+        if (living != null) {
+            return living.compresses();
+        }
+        DeletedTenant deleted = state.offboarding().kept().get(tenantId);
+        if (deleted != null) {
+            return state.effectiveLimits(deleted.record()).compresses();
+        }
+        return imports.stream()
+                .map(StagedTenant::tenant)
+                .anyMatch(staged ->
+                        staged.id() == tenantId && state.effectiveLimits(staged).compresses());
     }
 
     @Override
