@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
  *
  * <p>It counts plain bytes, since these decide the time of a replay. A snapshot seals the active segment, whose rest
  * stays unused. Compressed entries fill few segments between two snapshots, so that rest would be a large share of the
- * disk. After such entries, the snapshot waits until the segment is nearly full, for at most half the ordinary distance.
+ * disk. After such entries, the snapshot waits until the segment is nearly full, for at most half the ordinary
+ * distance.
  *
  * <p>*Confined to:* the apply thread.
  */

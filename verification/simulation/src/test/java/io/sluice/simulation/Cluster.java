@@ -5,6 +5,7 @@ import io.sluice.protocol.frame.Frame;
 import io.sluice.simulation.History.Holder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +66,12 @@ final class Cluster {
 
     /** How long something may take that must happen. */
     long patienceMs = 180_000;
+
+    /** The tenants that have compression now. */
+    final Set<Long> compressingTenants = new HashSet<>();
+
+    /** The size of a header that messages of {@link WorkQueues} get, so that they are worth compressing. */
+    int paddingBytes;
 
     private boolean stopped;
 

@@ -2,6 +2,9 @@ package io.sluice.simulation;
 
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** Faults of one log that hit a leader's own steps, and do not end its term. */
@@ -34,11 +37,19 @@ final class LeaderFaults {
         return world.nowMs() < delaysUntilMs ? world.nowMs() + DELAY_MS : 0;
     }
 
+    private static ByteBuffer plain(ByteBuffer entry) {
+        try {
+            return CompressedEntry.decompress(entry.duplicate());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     boolean fails(ByteBuffer entry) {
         if (world.nowMs() >= failsUntilMs) {
             return false;
         }
-        for (CommandReader command = new CommandReader(entry.duplicate()); command.next(); ) {
+        for (CommandReader command = new CommandReader(plain(entry)); command.next(); ) {
             if (command.origin() == Origin.INTERNAL.pack()) {
                 return true;
             }

@@ -89,6 +89,17 @@ final class SimDirectory implements Directory {
 
     /** The same knowledge, for shards. */
     final class Lookup implements TenantLookup {
+        private final Set<Long> compressingTenants;
+
+        Lookup(Set<Long> compressingTenants) {
+            this.compressingTenants = compressingTenants;
+        }
+
+        @Override
+        public boolean compresses(long tenantId) {
+            return compressingTenants.contains(tenantId);
+        }
+
         @Override
         public int weight(long tenantId) {
             return 1;

@@ -106,7 +106,7 @@ final class SimNode {
                         12,
                         cluster.moveBytesPerSecond),
                 startedMeters,
-                directory.new Lookup(),
+                directory.new Lookup(cluster.compressingTenants),
                 new NodeIdentity(id, number, boot),
                 (log, cause) -> cluster.world.violation(id + " ends: " + cause),
                 new Placement(Collections.nCopies(SHARDS, IDS)),

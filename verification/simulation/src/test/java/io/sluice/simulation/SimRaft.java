@@ -35,6 +35,9 @@ final class SimRaft {
 
     private long term;
 
+    /** How many of the entries that leaders have appended were compressed. */
+    int compressedCount;
+
     SimRaft(World world, Network network, Snapshots snapshots) {
         this.world = world;
         this.network = network;

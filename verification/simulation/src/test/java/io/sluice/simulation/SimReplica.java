@@ -8,6 +8,7 @@ import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.api.SparseSegment;
+import io.sluice.queuegroups.shard.compress.CompressedEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -406,6 +407,7 @@ final class SimReplica {
 
         @Override
         public CompletionStage<Long> append(ByteBuffer entry) {
+            raft.compressedCount += CompressedEntry.isCompressed(entry) ? 1 : 0;
             if (!raft.faults.fails(entry)) {
                 return store(entry);
             }

@@ -63,6 +63,9 @@ final class WorkQueues implements Workload {
         String body = prefix + "|" + key;
         Message message =
                 key.isEmpty() ? timed(Message.of(body)) : Message.of(body).withKey(key);
+        if (cluster.paddingBytes > 0) {
+            message = message.withHeader("padding", "x".repeat(cluster.paddingBytes));
+        }
         cluster.history.published(body, message);
         producer.publish(
                 SimProducer.to(queue, message),

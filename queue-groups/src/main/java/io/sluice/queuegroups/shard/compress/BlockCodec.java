@@ -53,9 +53,7 @@ public final class BlockCodec {
         } catch (IOException | ZstdException | LinkageError e) {
             if (!hasLoggedFailure) {
                 hasLoggedFailure = true;
-                LOG.error(
-                        "zstd failed, so the block is stored without compression; check this node's memory and java.io.tmpdir",
-                        e);
+                LOG.error("zstd failed, so a block is stored plain; check this node's memory and java.io.tmpdir", e);
             }
             return null;
         }

@@ -66,8 +66,11 @@ final class Definitions {
     }
 
     /** Rates are high, since the judge's own looks count for them. */
+    /** The settings that both tenants and plans have: one limit, and the compression. */
     static JsonObject limits(Dice dice) {
         return JsonObject.of(
+                "compression",
+                dice.any("zstd", "zstd", "none"),
                 "limits",
                 dice.any(
                         JsonObject.of("storageBytes", dice.any(2_000, 50_000, "unlimited")),
