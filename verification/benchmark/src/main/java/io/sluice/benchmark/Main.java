@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
             ThroughputBench.class,
             LatencyBench.class,
             EncryptionBench.class,
+            CompressionBench.class,
             BacklogBench.class,
             LongStreamBench.class,
             PartitionsBench.class,
