@@ -198,6 +198,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean compresses(long tenantId) {
+        return directory.compresses(tenantId);
+    }
+
+    @Override
     public boolean encrypts() {
         return storageKeys.isEnabled();
     }
