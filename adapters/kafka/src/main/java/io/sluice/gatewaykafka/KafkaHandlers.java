@@ -9,6 +9,7 @@ import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.produce.ProduceHandler;
 import io.sluice.gatewaykafka.produce.ProducerIds;
+import io.sluice.gatewaykafka.records.BatchCompressor;
 import io.sluice.gatewaykafka.transactions.TransactionRequests;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import java.util.EnumMap;
@@ -18,6 +19,7 @@ import java.util.Map;
 final class KafkaHandlers {
     final KafkaNode node;
     final ConsumerGroupApis groups;
+    private final BatchCompressor compressor = new BatchCompressor();
 
     KafkaHandlers(KafkaNode node) {
         this.node = node;
@@ -37,7 +39,7 @@ final class KafkaHandlers {
         table.put(KafkaApi.PRODUCE, new ProduceHandler(ids));
 
         // Consumers
-        table.put(KafkaApi.FETCH, FetchCall::handle);
+        table.put(KafkaApi.FETCH, request -> FetchCall.handle(request, compressor));
         table.put(KafkaApi.LIST_OFFSETS, ListOffsetsCall::handle);
 
         // Consumer groups

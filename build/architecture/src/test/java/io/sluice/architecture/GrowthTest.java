@@ -42,7 +42,9 @@ final class GrowthTest {
                         // Takes a HeapReservation.
                         "Examination",
                         // Behind PageCharge.
-                        "MessageSearch");
+                        "MessageSearch",
+                        // Only compresses, and at most BatchCompressor.MAX_BYTES.
+                        "BatchCompressor$Workspace");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.sluice.protocol.MessageFormat;
 import io.sluice.queuegroups.api.StreamPage.Piece;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ final class PageFeed {
     /** Up to this, a change of threads takes longer than the work. */
     private static final int SMALL_BYTES = 64 << 10;
 
+    /** Below this, compression saves too little to pay for a change of threads. */
+    private static final int MIN_COMPRESSED_BYTES = 4 << 10;
+
     private static final int STEP_BYTES = 256 << 10;
 
     /** Only the first message may grow to more. */
@@ -26,6 +30,7 @@ final class PageFeed {
     private final List<ReadPortion> portions;
     private final Sink sink;
     private final long bytes;
+    private final boolean compresses;
     private final long maxGrownBytes;
     private @Nullable Throwable failure;
     private boolean measured;
@@ -40,8 +45,12 @@ final class PageFeed {
         this.portions = portions;
         this.sink = sink;
         this.maxGrownBytes = Math.min(maxBytes, MAX_GROWN_BYTES);
-        this.bytes = portions.stream()
-                .flatMap(portion -> portion.pieces.stream())
+        this.bytes = bytesOf(portions.stream());
+        this.compresses = bytesOf(portions.stream().filter(each -> each.from.compressed())) >= MIN_COMPRESSED_BYTES;
+    }
+
+    private static long bytesOf(Stream<ReadPortion> some) {
+        return some.flatMap(portion -> portion.pieces.stream())
                 .mapToLong(piece -> piece.messages().remaining())
                 .sum();
     }
@@ -50,13 +59,16 @@ final class PageFeed {
     void begin() {
         try {
             sink.expect((int) bytes);
+            if (compresses) {
+                sink.allowCompression();
+            }
         } catch (RuntimeException | OutOfMemoryError e) {
             fail(e);
         }
     }
 
     boolean isSmall() {
-        return bytes + grownBytes <= SMALL_BYTES;
+        return !compresses && bytes + grownBytes <= SMALL_BYTES;
     }
 
     boolean isDone() {
@@ -124,7 +136,7 @@ final class PageFeed {
     private boolean feed(ReadPortion portion, Piece piece) {
         ByteBuffer messages = piece.messages();
         int count = sink.take(portion.from, piece.offset(), piece.publishedMs(), messages);
-        int takenBytes = count == piece.count() ? messages.limit() : bytesOf(messages, count);
+        int takenBytes = count == piece.count() ? messages.limit() : bytesOfFirst(messages, count);
         portion.count += count;
         portion.bytes += takenBytes;
         portion.nextOffset = count == 0 ? portion.nextOffset : piece.offset() + count;
@@ -155,7 +167,7 @@ final class PageFeed {
         }
     }
 
-    private static int bytesOf(ByteBuffer messages, int count) {
+    private static int bytesOfFirst(ByteBuffer messages, int count) {
         int bytes = 0;
         for (int i = 0; i < count; i++) {
             bytes += MessageFormat.sizeBytes(messages, bytes);

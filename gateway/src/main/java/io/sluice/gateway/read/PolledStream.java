@@ -98,8 +98,13 @@ final class PolledStream {
         if (served == null || served.count == 0) {
             return this;
         }
-        PolledStream next = new PolledStream(
-                new From(from.stream(), from.queueId(), served.nextOffset, from.maxBytes(), from.uncommitted()));
+        PolledStream next = new PolledStream(new From(
+                from.stream(),
+                from.queueId(),
+                served.nextOffset,
+                from.maxBytes(),
+                from.uncommitted(),
+                from.compressed()));
         long count = part.unread().count() - served.count;
         long bytes = part.unread().bytes() - served.bytes;
         Unread left = count > 0 && bytes > 0 ? new Unread(count, bytes, bytes / count) : Unread.NONE;

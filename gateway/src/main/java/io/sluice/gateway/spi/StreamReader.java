@@ -49,8 +49,14 @@ public interface StreamReader {
      * @param stream a partition, or a stream without partitions
      * @param queueId the id that it must have
      * @param uncommitted whether it reads open and aborted records too
+     * @param compressed whether the sink wants to compress its messages; see {@link Sink#allowCompression}
      */
-    record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted) {
+    record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
+        /** Without compression. */
+        public From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted) {
+            this(stream, queueId, offset, maxBytes, uncommitted, false);
+        }
+
         /** For committed messages. */
         public From(QueueAddress stream, long queueId, long offset, int maxBytes) {
             this(stream, queueId, offset, maxBytes, false);
@@ -116,6 +122,12 @@ public interface StreamReader {
     interface Sink {
         /** About so many bytes follow. */
         void expect(int bytes);
+
+        /**
+         * Promises that {@link #take} and {@link #end} run only on workers. It follows {@link #expect} if the streams
+         * that want compression have enough bytes for a change of threads.
+         */
+        default void allowCompression() {}
 
         /**
          * Returns how many of the messages it took. After fewer than all, it gets no more of that stream.

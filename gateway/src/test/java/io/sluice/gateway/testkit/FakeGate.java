@@ -47,6 +47,7 @@ public final class FakeGate implements TenantGate {
     private int connections;
     private int unacked;
     private int delivered;
+    private long deliveredBytes;
 
     public synchronized int connections() {
         return connections;
@@ -58,6 +59,10 @@ public final class FakeGate implements TenantGate {
 
     public synchronized int delivered() {
         return delivered;
+    }
+
+    public synchronized long deliveredBytes() {
+        return deliveredBytes;
     }
 
     @Override
@@ -143,6 +148,7 @@ public final class FakeGate implements TenantGate {
     @Override
     public synchronized Verdict takeDeliver(int messages, long bytes) {
         delivered += messages;
+        deliveredBytes += bytes;
         return deliverWaitNs == 0
                 ? Verdict.ADMITTED
                 : new Verdict.Paced("deliver.messagesPerSecond", deliverWaitNs, -9, 1_000);

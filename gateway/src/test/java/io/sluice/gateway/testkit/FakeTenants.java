@@ -99,6 +99,11 @@ public final class FakeTenants implements Directory, Admission {
         return limit(tenantId, new Limits(null, null, null, null, null, -1, -1, -1, -1, bytes, -1, false));
     }
 
+    /** Removes the tenant's limits, and sets its compression. */
+    public FakeTenants compress(long tenantId, boolean on) {
+        return limit(tenantId, new Limits(null, null, null, null, null, -1, -1, -1, -1, -1, -1, false, on));
+    }
+
     private FakeTenants limit(long tenantId, Limits limits) {
         views.computeIfPresent(
                 tenantId,

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.sluice.gatewaykafka.link.KafkaRequest;
 import io.sluice.gatewaykafka.link.KafkaResponse;
+import io.sluice.gatewaykafka.records.BatchCompressor;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
@@ -31,7 +32,12 @@ public final class FetchCall {
     /** If partitions have less on average, a copy of their records is cheaper than a write in many pieces. */
     private static final int UNCOPIED_BYTES = 8 << 10;
 
+    /** Older versions do not allow zstd in a response. */
+    private static final int MIN_ZSTD_VERSION = 10;
+
     private final KafkaClient client;
+    private final BatchCompressor compressor;
+    private final boolean mayCompress;
     private final FetchHistory history;
     /** Each version fills only one of the two. */
     private final Map<String, Map<Integer, FetchedPartition>> byName = new LinkedHashMap<>();
@@ -42,13 +48,16 @@ public final class FetchCall {
     private boolean anyRefused;
     private boolean uncommitted;
 
-    private FetchCall(KafkaRequest request) {
+    private FetchCall(KafkaRequest request, BatchCompressor compressor) {
         this.client = request.client();
+        this.compressor = compressor;
+        this.mayCompress =
+                request.version() >= MIN_ZSTD_VERSION && client.tenant().compresses();
         this.history = FetchHistory.of(client);
     }
 
-    public static Future<KafkaResponse> handle(KafkaRequest request) {
-        return new FetchCall(request).run(request.body());
+    public static Future<KafkaResponse> handle(KafkaRequest request, BatchCompressor compressor) {
+        return new FetchCall(request, compressor).run(request.body());
     }
 
     private Future<KafkaResponse> run(RequestFields in) {
@@ -72,7 +81,7 @@ public final class FetchCall {
                         Math.min(minBytes, Math.max(1, maxBytes)),
                         maxBytes,
                         anyRefused ? 0 : waitMs,
-                        () -> new FetchedRecords(peer, maxBytes))
+                        () -> new FetchedRecords(peer, compressor, maxBytes))
                 .map(result -> answer(result, maxBytes));
     }
 
@@ -95,10 +104,12 @@ public final class FetchCall {
     }
 
     private void resolve(TopicLookup.Found found, Map<Integer, FetchedPartition> partitions) {
-        partitions.values().forEach(partition -> resolve(found, partition));
+        KafkaTopic topic = found.topic();
+        boolean compressed = mayCompress && topic != null && topic.configs().asksForZstd();
+        partitions.values().forEach(partition -> resolve(found, partition, compressed));
     }
 
-    private void resolve(TopicLookup.Found found, FetchedPartition partition) {
+    private void resolve(TopicLookup.Found found, FetchedPartition partition, boolean compressed) {
         KafkaTopic topic = found.topic();
         if (topic == null) {
             partition.error = ReadErrors.of(found);
@@ -111,16 +122,17 @@ public final class FetchCall {
                 partition.error = KafkaError.OFFSET_OUT_OF_RANGE;
             } else {
                 polled.add(partition);
-                streams.add(
-                        new StreamReader.From(address, queueId, partition.offset + 1, partition.maxBytes, uncommitted));
+                streams.add(new StreamReader.From(
+                        address, queueId, partition.offset + 1, partition.maxBytes, uncommitted, compressed));
             }
         }
         anyRefused |= partition.error != KafkaError.NONE;
     }
 
     private KafkaResponse answer(StreamReader.Polled result, int maxBytes) {
-        FetchedRecords records =
-                result.filled() instanceof FetchedRecords filled ? filled : new FetchedRecords(client.peer(), maxBytes);
+        FetchedRecords records = result.filled() instanceof FetchedRecords filled
+                ? filled
+                : new FetchedRecords(client.peer(), compressor, maxBytes);
         KafkaResponse response = new Response(records, result.throttleMs());
         try {
             for (int i = 0; i < polled.size(); i++) {

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gatewaykafka.records.BatchCompressor;
 import io.sluice.gatewaykafka.records.RecordEncoder;
 import io.sluice.protocol.MessageFormat;
 import java.nio.ByteBuffer;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the records of one Fetch within the client's limits, into the buffer that is sent. As in Kafka, only the
- * first record of the answer may exceed them. {@link #sent} or {@link #drop} must follow. <em>Confined to:</em> one
- * thread at a time.
+ * first record of the answer may exceed them. The limits apply to the size before compression. {@link #sent} or
+ * {@link #drop} must follow. <em>Confined to:</em> one thread at a time.
  */
 final class FetchedRecords implements StreamReader.Sink {
     /** Bounds what compressed messages of other protocols inflate to. */
@@ -30,6 +31,8 @@ final class FetchedRecords implements StreamReader.Sink {
     private final Map<From, Span> spans = new HashMap<>();
     private final int maxBytes;
     private final Peer peer;
+    private final BatchCompressor compressor;
+    private boolean mayCompress;
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
     private @Nullable Span current;
 
@@ -39,18 +42,23 @@ final class FetchedRecords implements StreamReader.Sink {
     /** The batches of one partition. */
     private static final class Span {
         final int at;
+        /** Where it would begin without compression. */
+        final int plainAt;
+
         int bytes;
         /** Kafka's. */
         long nextOffset;
 
-        Span(int at, long nextOffset) {
+        Span(int at, int plainAt, long nextOffset) {
             this.at = at;
+            this.plainAt = plainAt;
             this.nextOffset = nextOffset;
         }
     }
 
-    FetchedRecords(Peer peer, int maxBytes) {
+    FetchedRecords(Peer peer, BatchCompressor compressor, int maxBytes) {
         this.peer = peer;
+        this.compressor = compressor;
         this.maxBytes = Math.min(maxBytes, MAX_BYTES);
     }
 
@@ -60,12 +68,17 @@ final class FetchedRecords implements StreamReader.Sink {
     }
 
     @Override
+    public void allowCompression() {
+        mayCompress = true;
+    }
+
+    @Override
     public int take(From stream, long offset, long publishedMs, ByteBuffer messages) {
         Span span = turnTo(stream);
-        long limit = Math.min(maxBytes, (long) span.at + stream.maxBytes()) - RecordEncoder.BATCH_HEADER_BYTES;
+        long limit = Math.min(maxBytes, (long) span.plainAt + stream.maxBytes()) - RecordEncoder.BATCH_HEADER_BYTES;
         int count = 0;
         for (int at = 0; at < messages.limit(); at += MessageFormat.sizeBytes(messages, at)) {
-            if (buffer.isReadable() && buffer.writerIndex() + RecordEncoder.maxBytes(messages, at) > limit
+            if (buffer.isReadable() && plainBytes() + RecordEncoder.maxBytes(messages, at) > limit
                     || !room.covers(PlainBodies.grownBytes(messages, at))) {
                 break;
             }
@@ -73,6 +86,10 @@ final class FetchedRecords implements StreamReader.Sink {
             span.nextOffset = offset + count++;
         }
         return count;
+    }
+
+    private int plainBytes() {
+        return buffer.writerIndex() + encoder.savedBytes();
     }
 
     @Override
@@ -102,6 +119,7 @@ final class FetchedRecords implements StreamReader.Sink {
     @Override
     public void end() {
         endSpan();
+        mayCompress = false;
         if (buffer.writableBytes() > buffer.writerIndex() / 4 + SPARE_BYTES) {
             buffer.capacity(buffer.writerIndex());
         }
@@ -129,10 +147,10 @@ final class FetchedRecords implements StreamReader.Sink {
         Span span = current;
         if (span == null || !span.equals(spans.get(stream))) {
             endSpan();
-            span = new Span(buffer.writerIndex(), stream.offset() - 1);
+            span = new Span(buffer.writerIndex(), plainBytes(), stream.offset() - 1);
             spans.put(stream, span);
             current = span;
-            encoder.begin(buffer);
+            encoder.begin(buffer, mayCompress && stream.compressed() ? compressor : null);
         }
         return span;
     }

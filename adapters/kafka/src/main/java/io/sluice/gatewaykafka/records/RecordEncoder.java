@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes validated messages of any protocol as batches without compression. The calls for one partition are
- * {@link #begin}, {@link #add} for each message, and {@link #end}. <em>Confined to:</em> one thread at a time.
+ * Writes validated messages of any protocol as batches. The calls for one partition are {@link #begin}, {@link #add} for
+ * each message, and {@link #end}. <em>Confined to:</em> one thread at a time.
  */
 public final class RecordEncoder {
     public static final int BATCH_HEADER_BYTES = BatchLayout.HEADER_BYTES;
@@ -44,6 +44,9 @@ public final class RecordEncoder {
     /** All of that buffer, since each write to a {@link ByteBuf} checks its bounds and its references. */
     private ByteBuffer view = NO_VIEW;
 
+    private @Nullable BatchCompressor compressor;
+    private int savedBytes;
+
     private int batchAt = NONE;
     private int count;
     private long baseOffset;
@@ -64,7 +67,13 @@ public final class RecordEncoder {
 
     /** The batches are appended to that buffer. Nothing else may change it until {@link #end}. */
     public void begin(ByteBuf target) {
+        begin(target, null);
+    }
+
+    /** As {@link #begin(ByteBuf)}. With a compressor, each batch is compressed when it is complete. */
+    public void begin(ByteBuf target, @Nullable BatchCompressor batchCompressor) {
         out = target;
+        compressor = batchCompressor;
         view = NO_VIEW;
         batchAt = NONE;
     }
@@ -82,7 +91,7 @@ public final class RecordEncoder {
         boolean appended = KafkaOrigin.has(messages, metadata, KafkaOrigin.APPEND_TIME);
         int wanted = appended ? BatchLayout.APPEND_TIME : 0;
         // Clients take an append time from the batch, not from the record.
-        if (!reaches(offset) || wanted != attributes || (appended && timestampMs != baseMs)) {
+        if (!reaches(offset) || wanted != attributes || (appended && timestampMs != baseMs) || isFull()) {
             openBatch(offset, timestampMs, wanted);
         }
         count++;
@@ -120,6 +129,15 @@ public final class RecordEncoder {
         begin(Unpooled.EMPTY_BUFFER);
     }
 
+    /** Returns by how many bytes compression has shortened all batches that this encoder has completed. */
+    public int savedBytes() {
+        return savedBytes;
+    }
+
+    private boolean isFull() {
+        return compressor != null && out.writerIndex() - batchAt >= BatchCompressor.BATCH_BYTES;
+    }
+
     private boolean reaches(long offset) {
         return batchAt != NONE && offset - baseOffset <= Integer.MAX_VALUE;
     }
@@ -147,12 +165,16 @@ public final class RecordEncoder {
         if (batchAt == NONE) {
             return;
         }
+        int saved = compressor == null ? 0 : compressor.compress(out, batchAt + BATCH_HEADER_BYTES);
+        savedBytes += saved;
         int bytes = out.writerIndex() - batchAt;
         out.setLong(batchAt, baseOffset)
                 .setInt(batchAt + BatchLayout.LENGTH_AT, bytes - BatchLayout.LEADER_EPOCH_AT)
                 .setInt(batchAt + BatchLayout.LEADER_EPOCH_AT, NONE)
                 .setByte(batchAt + BatchLayout.MAGIC_AT, BatchLayout.MAGIC)
-                .setShort(batchAt + BatchLayout.ATTRIBUTES_AT, attributes)
+                .setShort(
+                        batchAt + BatchLayout.ATTRIBUTES_AT,
+                        attributes | (saved > 0 ? BatchLayout.ZSTD : BatchLayout.PLAIN))
                 .setInt(batchAt + BatchLayout.LAST_DELTA_AT, (int) (lastOffset - baseOffset))
                 .setLong(batchAt + BatchLayout.BASE_TIMESTAMP_AT, baseMs)
                 .setLong(batchAt + BatchLayout.MAX_TIMESTAMP_AT, maxMs)

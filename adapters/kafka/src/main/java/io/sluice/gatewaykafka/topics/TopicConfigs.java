@@ -52,6 +52,11 @@ public final class TopicConfigs {
         return value(KafkaConfig.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime");
     }
 
+    /** Whether the topic promises that its consumers have zstd. With {@code producer}, some of them may lack it. */
+    public boolean asksForZstd() {
+        return value(KafkaConfig.COMPRESSION_TYPE).equals("zstd");
+    }
+
     /** Of one batch as it is sent. */
     public int maxMessageBytes() {
         return (int) number(KafkaConfig.MAX_MESSAGE_BYTES);

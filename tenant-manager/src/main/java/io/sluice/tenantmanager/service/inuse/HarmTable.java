@@ -23,7 +23,7 @@ final class HarmTable {
                     + " sqs.LastModifiedTimestamp kafka.retention.ms kafka.retention.bytes"
                     + " kafka.delete.retention.ms kafka.min.compaction.lag.ms"
                     + " kafka.max.compaction.lag.ms kafka.min.cleanable.dirty.ratio"
-                    + " kafka.num.partitions kafka.compression.type kafka.compression.gzip.level"
+                    + " kafka.num.partitions kafka.compression.gzip.level"
                     + " kafka.compression.lz4.level kafka.compression.zstd.level"
                     + " kafka.message.downconversion.enable kafka.message.format.version"
                     + " kafka.segment.bytes kafka.segment.index.bytes kafka.segment.jitter.ms"
@@ -158,6 +158,7 @@ final class HarmTable {
                             Direction.LOWER,
                             Harm.REJECTS,
                             Check.TIMESTAMPS),
+                    rules(Scope.LABEL, "kafka.compression.type", Direction.ANY, Harm.DELAYS, Check.WARNING),
                     rules(Scope.LABEL, "kafka.message.timestamp.type", Direction.ANY, Harm.TIMESTAMPS, Check.WARNING),
                     rules(
                             Scope.LABEL,
