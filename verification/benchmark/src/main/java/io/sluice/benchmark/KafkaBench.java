@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
         })
 final class KafkaBench implements Callable<Integer> {
     private static final List<String> PARTS = List.of("alone", "zstd", "transactions", "floods");
+    private static final String ZSTD_TENANT = "zstd";
     private static final int WARMUP_SECONDS = 3;
     private static final String FLOODS_BYTES = "stored of them";
 
@@ -62,6 +63,9 @@ final class KafkaBench implements Callable<Integer> {
     @Option(names = "--no-forcing", description = "omit the Kafka that fsyncs each batch")
     private boolean noForcing;
 
+    @Option(names = "--no-compression", description = "leave the compression of Sluice's tenant off in the part zstd")
+    private boolean noCompression;
+
     @Option(names = "--before", paramLabel = "CLASSPATH", description = "compare with a node of another build too")
     private String before = "";
 
@@ -90,6 +94,9 @@ final class KafkaBench implements Callable<Integer> {
                 KafkaLibrary library = new KafkaLibrary(jars, "");
                 KafkaPerfTools tools = new KafkaPerfTools(jars, options.folder())) {
             sides(server, other, kafka).forEach(side -> loads.add(new KafkaLoad(tools, library, side)));
+            if (parts.contains("zstd") && !noCompression) {
+                switchCompressionOn(server, other);
+            }
             // Its rates size the first run, so it grows with the runs.
             int warmupSeconds = Math.max(options.seconds() / 6, Math.min(options.seconds(), WARMUP_SECONDS));
             Warmup.rounds(warmupRuns, () -> run(new Medians("warm-up"), warmupSeconds));
@@ -135,21 +142,42 @@ final class KafkaBench implements Callable<Integer> {
     static Side sluice(String name, Server server, String plan) throws IOException {
         List<Map<String, String>> logins = new ArrayList<>();
         for (int i = 0; i <= KafkaLoad.FLOODS; i++) {
-            String tenant = "t" + i;
-            String login = "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + tenant
-                    + "\" password=\"" + RabbitBench.tenant(server, tenant, plan) + "\";";
-            logins.add(Map.of(
-                    "bootstrap.servers",
-                    server.node().address("kafka"),
-                    "security.protocol",
-                    "SASL_PLAINTEXT",
-                    "sasl.mechanism",
-                    "PLAIN",
-                    "sasl.jaas.config",
-                    login));
+            logins.add(newLogin(server, "t" + i, plan));
         }
         return new Side(
-                name, ProcessHandle.of(server.node().pid()).orElseThrow(), logins, Map.of(), server::loggedBytes);
+                name,
+                ProcessHandle.of(server.node().pid()).orElseThrow(),
+                logins,
+                newLogin(server, ZSTD_TENANT, plan),
+                Map.of(),
+                server::loggedBytes);
+    }
+
+    private static Map<String, String> newLogin(Server server, String tenant, String plan) throws IOException {
+        String login = "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + tenant
+                + "\" password=\"" + RabbitBench.tenant(server, tenant, plan) + "\";";
+        return Map.of(
+                "bootstrap.servers",
+                server.node().address("kafka"),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                login);
+    }
+
+    private void switchCompressionOn(Server server, @Nullable Server other) throws IOException {
+        String tenant = "/v1/tenants/" + ZSTD_TENANT;
+        String setting = "{\"compression\":\"zstd\"}";
+        server.node().admin("PATCH", tenant, setting);
+        if (other != null) {
+            try {
+                other.node().admin("PATCH", tenant, setting);
+            } catch (IOException refused) {
+                Report.progress("the build of --before runs without compression: " + refused.getMessage());
+            }
+        }
     }
 
     private static Side kafka(String name, KafkaBroker broker, Map<String, String> configs) {
@@ -158,6 +186,7 @@ final class KafkaBench implements Callable<Integer> {
                 name,
                 broker.processes().get(0),
                 Collections.nCopies(1 + KafkaLoad.FLOODS, login),
+                login,
                 configs,
                 () -> broker.logBytes(KafkaLoad.TOPICS));
     }

@@ -31,11 +31,18 @@ final class KafkaLoad {
     private final Map<Boolean, Double> alonePerSecond = new HashMap<>();
     private double floodsPerSecond = FIRST_PER_SECOND;
 
-    /** @param logins the client properties of the light client, and of each flood @param configs of all topics */
+    /**
+     * A broker under test.
+     *
+     * @param logins the client properties of the light client, and of each flood
+     * @param zstdLogin the client properties for compressed records
+     * @param configs of all topics
+     */
     record Side(
             String name,
             ProcessHandle server,
             List<Map<String, String>> logins,
+            Map<String, String> zstdLogin,
             Map<String, String> configs,
             Disk disk) {}
 
@@ -74,8 +81,9 @@ final class KafkaLoad {
 
     /** One producer writes for about so long, and then one consumer reads it all. */
     Alone alone(int seconds, boolean zstd) throws Exception {
-        Map<String, String> login = side.logins.get(1);
-        String topic = newTopic(login, PARTITIONS);
+        Map<String, String> login = zstd ? side.zstdLogin : side.logins.get(1);
+        // Kafka stores a zstd producer's batches unchanged with this config too.
+        String topic = newTopic(login, PARTITIONS, zstd ? Map.of("compression.type", "zstd") : Map.of());
         long records = (long) (alonePerSecond.getOrDefault(zstd, (double) FIRST_PER_SECOND) * seconds);
         Thread.sleep(SETTLE_MS);
         long storedBefore = side.disk.bytes();
@@ -168,8 +176,14 @@ final class KafkaLoad {
     }
 
     private String newTopic(Map<String, String> login, int partitions) throws Exception {
+        return newTopic(login, partitions, Map.of());
+    }
+
+    private String newTopic(Map<String, String> login, int partitions, Map<String, String> more) throws Exception {
         String topic = TOPICS + UUID.randomUUID();
-        library.createTopic(login, topic, partitions, side.configs);
+        Map<String, String> configs = new HashMap<>(side.configs);
+        configs.putAll(more);
+        library.createTopic(login, topic, partitions, configs);
         return topic;
     }
 }
