@@ -9,8 +9,8 @@ import java.lang.ref.Reference;
 /**
  * Compresses the records of fetched batches with zstd, in place. A batch never grows, so it needs no reservation.
  *
- * <p>Safe for any thread, but too slow for an event loop. Each calling thread keeps two arrays of 128 KiB, and a context
- * of about 1 MB outside the heap. A larger batch takes twice its size on the heap during the call.
+ * <p>Safe for any thread, but too slow for an event loop. Each calling thread keeps two arrays of 128 KiB, and a
+ * context of about 1 MB outside the heap. A larger batch takes twice its size on the heap during the call.
  */
 public final class BatchCompressor {
     /** A batch is closed once its records have this size. Larger batches compress hardly better. */

@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes validated messages of any protocol as batches. The calls for one partition are {@link #begin}, {@link #add} for
- * each message, and {@link #end}. <em>Confined to:</em> one thread at a time.
+ * Writes validated messages of any protocol as batches. The calls for one partition are {@link #begin}, {@link #add}
+ * for each message, and {@link #end}. <em>Confined to:</em> one thread at a time.
  */
 public final class RecordEncoder {
     public static final int BATCH_HEADER_BYTES = BatchLayout.HEADER_BYTES;
