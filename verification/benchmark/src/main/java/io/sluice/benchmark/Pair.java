@@ -59,6 +59,17 @@ final class Pair implements AutoCloseable {
                 PublisherOptions.DEFAULT.withWindow(WINDOW_OF_MANY, 8 << 20).withCallbacksOnEventLoop(true));
     }
 
+    /** A pair of the queue {@code q} whose clients stay at one node of a cluster. */
+    static Pair at(Cluster cluster, int node, String tenant, String key, int sizeBytes) {
+        return new Pair(
+                cluster.client(node, tenant, key),
+                cluster.client(node, tenant, key),
+                "q",
+                new Messages(sizeBytes),
+                ConsumerOptions.DEFAULT.withPrefetch(10_000, 8 << 20),
+                PublisherOptions.DEFAULT.withCallbacksOnEventLoop(true));
+    }
+
     private Pair(
             SluiceClient producing,
             SluiceClient consuming,

@@ -18,6 +18,10 @@ enum Scenario {
             "the same, and the floods have consumers, so their backlog is steady",
             BesideFloods.CONSUMED),
     CAPPED_DISK("capped-disk", "the same on a disk that writes only 20 MB/s", BesideFloods.CAPPED),
+    CAPPED_CLUSTER(
+            "capped-cluster",
+            "three nodes whose disks write 10 MB/s: a tenant at 200 msg/s beside 4 floods that another node leads",
+            new CappedCluster()),
     BESIDE_CONSOLIDATION(
             "beside-consolidation",
             "a tenant at 500 msg/s beside streams that get 10,000 single messages a second; a run is six times"
