@@ -198,6 +198,8 @@ public enum FormatFeature {
     HEAP_OVERDRAFT(6),
     /** A publish can ask partition 0 to confirm the messages that it forwards. */
     EARLY_CONFIRMS(6),
+    /** A shard with a contended disk tells the gateways of other nodes how much credit a heavy producer may have. */
+    CREDIT_LIMITS(6),
     /** A redriven message that stays in its partition keeps its timestamp. */
     REDRIVE_TIMESTAMPS(6),
     /** A merge moves all bindings, also if twice their number exceeds the tenant's limit. */

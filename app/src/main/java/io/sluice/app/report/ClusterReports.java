@@ -82,10 +82,15 @@ public final class ClusterReports implements NodeCount, AutoCloseable {
         return clock;
     }
 
-    /** Tells the data shards which disks are short and who leads the shards that this node does not hold. */
+    /**
+     * Tells the data shards which disks are short of space or contended, and who leads the shards that this node does
+     * not hold. This node's reports contain the waits for its disk from now on.
+     */
     public void inform(QueueGroups groups) {
+        own.measuresDiskWaits(groups::diskWaits);
         listener = report -> {
             groups.diskReported(report.node(), report.diskShort());
+            groups.diskWaitsReported(report.node(), report.diskWaits());
             for (NodeReport.Replica replica : report.replicas()) {
                 if (replica.leads() && replica.name().startsWith(SHARD)) {
                     groups.leaderReported(Integer.parseInt(replica.name().substring(SHARD.length())), report.node());

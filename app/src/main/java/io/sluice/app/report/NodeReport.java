@@ -2,6 +2,7 @@ package io.sluice.app.report;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.health.Vitals;
+import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Certificate;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone empty if it names none
  * @param version of its release; empty from releases before format 5
  * @param certificate null without TLS between nodes, and from releases before format 6
+ * @param diskWaits how long light tenants wait for its disk; {@link DiskWaits#NONE} from releases before format 6
  */
 public record NodeReport(
         String node,
@@ -46,7 +48,8 @@ public record NodeReport(
         KafkaAddresses kafka,
         String version,
         AdminTokenStatus adminTokens,
-        @Nullable Certificate certificate) {
+        @Nullable Certificate certificate,
+        DiskWaits diskWaits) {
     /** What all releases that report no version call themselves. */
     private static final String UNREPORTED_VERSION = "0.1.0";
 
@@ -170,6 +173,9 @@ public record NodeReport(
         if (!adminTokens.equals(AdminTokenStatus.UNKNOWN)) {
             json.put("adminTokens", AdminTokenJson.write(adminTokens));
         }
+        if (!diskWaits.equals(DiskWaits.NONE)) {
+            json.put("diskWaits", diskWaitsToJson(diskWaits));
+        }
         // Without the fields above and optional ports, the report is exactly that of format 1.
         return format0.isEmpty() ? json : json.put("format0", format0);
     }
@@ -194,7 +200,24 @@ public record NodeReport(
                 new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
                 json.getString("version", ""),
                 AdminTokenJson.read(json.getJsonObject("adminTokens")),
-                certificateOf(json.getJsonObject("certificate")));
+                certificateOf(json.getJsonObject("certificate")),
+                diskWaitsOf(json.getJsonObject("diskWaits", new JsonObject())));
+    }
+
+    private static JsonObject diskWaitsToJson(DiskWaits waits) {
+        return new JsonObject()
+                .put("leader", waits.leaderLevel())
+                .put("follower", waits.followerLevel())
+                .put("lightShards", new JsonArray(waits.lightShards()));
+    }
+
+    private static DiskWaits diskWaitsOf(JsonObject json) {
+        return new DiskWaits(
+                json.getDouble("leader", 0.0),
+                json.getDouble("follower", 0.0),
+                json.getJsonArray("lightShards", new JsonArray()).stream()
+                        .map(shard -> ((Number) shard).intValue())
+                        .toList());
     }
 
     private static JsonObject certificateToJson(Certificate certificate) {

@@ -9,6 +9,7 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.api.ClusterClock;
+import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Certificate;
@@ -35,6 +36,7 @@ public final class OwnReport {
     private volatile int maxShards;
     private volatile String zone = "";
     private volatile Supplier<AdminTokenStatus> adminTokens = () -> AdminTokenStatus.UNKNOWN;
+    private volatile Supplier<DiskWaits> diskWaits = () -> DiskWaits.NONE;
 
     /** @param reserveBytes free disk below which this node says that it is short of it */
     OwnReport(String self, ClusterClock clock, LogNode logs, LedMembers members, long reserveBytes) {
@@ -83,6 +85,10 @@ public final class OwnReport {
         draining = true;
     }
 
+    void measuresDiskWaits(Supplier<DiskWaits> current) {
+        diskWaits = current;
+    }
+
     void gridAnswers(boolean answers) {
         gridAnswers = answers;
     }
@@ -122,7 +128,8 @@ public final class OwnReport {
                 bound == null ? KafkaAddresses.NONE : bound.kafka(),
                 ReleaseVersion.NUMBER,
                 adminTokens.get(),
-                certificate == null ? null : certificate.get());
+                certificate == null ? null : certificate.get(),
+                diskWaits.get());
     }
 
     private NodeReport.Replica replica(ShardStatus status) {

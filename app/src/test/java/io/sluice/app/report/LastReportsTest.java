@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.log.api.LogStatus;
+import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import java.util.List;
@@ -37,7 +38,8 @@ class LastReportsTest {
                 KafkaAddresses.NONE,
                 "",
                 AdminTokenStatus.UNKNOWN,
-                null);
+                null,
+                DiskWaits.NONE);
     }
 
     @Test

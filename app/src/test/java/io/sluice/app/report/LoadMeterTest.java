@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.KafkaAddresses;
 import io.sluice.metrics.MicrometerMeters;
+import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.json.JsonObject;
@@ -65,7 +66,8 @@ class LoadMeterTest {
                 new KafkaAddresses("h:2", "h:3"),
                 "0.5.0",
                 new AdminTokenStatus(List.of(new AdminTokenStatus.Token("ab", 1, 2)), "the file is empty"),
-                new ClusterView.Certificate("cd", 3, 2, 1, true));
+                new ClusterView.Certificate("cd", 3, 2, 1, true),
+                new DiskWaits(1.5, 0.25, List.of(0, 3)));
         assertThat(NodeReport.of(new JsonObject(report.toJson().encode()))).isEqualTo(report);
         assertThat(NodeReport.of(new JsonObject().putNull("load")).load()).isNull();
     }

@@ -189,6 +189,29 @@ final class FlowTest {
     }
 
     @Test
+    void aShardWithAContendedDiskLimitsTheCreditOfHeavyTenantsOnly() {
+        int maxBytes = 32 << 10;
+        for (int shard = 0; shard < 2; shard++) {
+            harness.shards.announce(new ShardEvent.SharingChanged(shard, new Sharing(false, 0, maxBytes)));
+        }
+        assertThat(creditAfterAFlood("beta", 0)).isGreaterThan(maxBytes);
+        assertThat(creditAfterAFlood("acme", 2_000_000)).isBetween(maxBytes / 2L, (long) maxBytes);
+    }
+
+    /** Returns the unused credit of a new producer that has published three times its first credit. */
+    private long creditAfterAFlood(String tenant, int usageBytesEach) {
+        Client client = harness.connected(tenant);
+        int handle = client.openProducer("p");
+        int count = 200;
+        for (int sequence = 1; sequence <= count; sequence++) {
+            harness.loop.backlog().share(client.link.memory).served(0, usageBytesEach);
+            client.send(TestClient.publish(handle, sequence, "created", KILOBYTE));
+        }
+        assertThat(client.link.all(Reject.class)).isEmpty();
+        return client.link.last(PublishCredit.class).creditLimit() - count * KILOBYTE_COST;
+    }
+
+    @Test
     void aShardsProducersAreToldHowItsTenantsShareIt() {
         Sharing crowded = new Sharing(true, 1_000);
         harness.shards.announce(new ShardEvent.SharingChanged(1, crowded));

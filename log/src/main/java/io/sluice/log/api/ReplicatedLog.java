@@ -67,8 +67,25 @@ public interface ReplicatedLog extends AutoCloseable {
         return 0;
     }
 
+    /** Sets the one listener for this replica's writes. A log without a disk never calls it. */
+    default void onWrite(WriteListener listener) {}
+
+    /**
+     * Returns the last entry that a follower has confirmed to this leader as being on its disk; 0 while that is not
+     * known. Any thread, without waiting.
+     */
+    default long storedIndex(String node) {
+        return 0;
+    }
+
     LogMembership membership();
 
     @Override
     void close();
+
+    /** Is called on the log's thread after each write of entries, and must not block. */
+    interface WriteListener {
+        /** @param tookNs as {@link ReplicatedLog#writingNs} counts it */
+        void written(long tookNs, long bytes);
+    }
 }

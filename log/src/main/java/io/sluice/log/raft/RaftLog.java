@@ -35,7 +35,7 @@ final class RaftLog implements ReplicatedLog {
     private final MachineAdapter machine;
     private final Snapshots snapshots;
     private final LongSupplier freeBytes;
-    private final LongSupplier writingNs;
+    private final SegmentLogStorage storage;
     private final int maxEntryBytes;
     private final LogReader reader;
     /** Consensus, once shut down, takes no append: none may reach it then. */
@@ -44,8 +44,8 @@ final class RaftLog implements ReplicatedLog {
     private final RaftMembership membership;
     private boolean closed;
 
-    RaftLog(Parts parts, ConsensusNode node, LongSupplier writingNs) {
-        this.writingNs = writingNs;
+    RaftLog(Parts parts, ConsensusNode node, SegmentLogStorage storage) {
+        this.storage = storage;
         this.name = parts.name();
         this.node = node;
         this.store = parts.store();
@@ -58,7 +58,7 @@ final class RaftLog implements ReplicatedLog {
                 name,
                 node,
                 this::appendNothing,
-                new LearnerProgress(name, store::firstIndex, store::lastIndex, this::storedIndex));
+                new LearnerProgress(name, store::firstIndex, store::lastIndex, this::storedIndexOfMember));
     }
 
     /** What a log is made of besides consensus. */
@@ -103,7 +103,17 @@ final class RaftLog implements ReplicatedLog {
 
     @Override
     public long writingNs() {
-        return writingNs.getAsLong();
+        return storage.writingNs();
+    }
+
+    @Override
+    public void onWrite(WriteListener listener) {
+        storage.onWrite(listener);
+    }
+
+    @Override
+    public long storedIndex(String follower) {
+        return options().storedIndex(replica -> replica.getIp().equals(follower));
     }
 
     @Override
@@ -145,8 +155,8 @@ final class RaftLog implements ReplicatedLog {
         options().mute(muted);
     }
 
-    private long storedIndex(LogMember replica) {
-        return options().storedIndex(Peers.peer(replica).getEndpoint());
+    private long storedIndexOfMember(LogMember replica) {
+        return options().storedIndex(Peers.peer(replica).getEndpoint()::equals);
     }
 
     private RaftNodeOptions options() {

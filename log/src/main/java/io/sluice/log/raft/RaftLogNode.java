@@ -263,7 +263,7 @@ public final class RaftLogNode implements LogNode {
         RaftLog log = new RaftLog(
                 new RaftLog.Parts(name, store, repairs, adapter, snapshots, this::freeBytes, settings.maxEntryBytes()),
                 node,
-                storage::writingNs);
+                storage);
         machine.readFrom(log.reader());
         snapshots.start(node::snapshot);
         if (!node.init(RaftSettings.of(raft, folder, initial, adapter, services, sending))) {

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
 import io.sluice.log.rpc.RpcTransport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     private final RpcTransport transport;
     private final BooleanSupplier mayLead;
     private volatile @Nullable ReplicatorGroup replicators;
-    private volatile ToLongFunction<Endpoint> storedIndexes = peer -> 0;
+    private volatile ToLongFunction<Predicate<Endpoint>> storedIndexes = peer -> 0;
     private volatile boolean muted;
 
     RaftNodeOptions(RpcTransport transport, BooleanSupplier mayLead) {
@@ -46,13 +47,13 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     }
 
     @Override
-    public void replicators(ReplicatorGroup group, ToLongFunction<Endpoint> stored) {
+    public void replicators(ReplicatorGroup group, ToLongFunction<Predicate<Endpoint>> stored) {
         replicators = group;
         storedIndexes = stored;
     }
 
-    /** The last entry that a replica has acknowledged to this one; 0 if none is known. */
-    long storedIndex(Endpoint replica) {
+    /** The last entry that a matching replica has acknowledged to this one; 0 if none is known. */
+    long storedIndex(Predicate<Endpoint> replica) {
         return storedIndexes.applyAsLong(replica);
     }
 

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.sluice.log.api.ReplicatedLog.WriteListener;
 import io.sluice.log.segment.LogRecord;
 import io.sluice.log.segment.RecordType;
 import io.sluice.log.segment.SegmentStore;
@@ -42,6 +43,7 @@ final class SegmentLogStorage implements LogStorage {
     private final Owner owner;
     private final Meters.Timer appends;
     private final AtomicLong writingNs = new AtomicLong();
+    private volatile WriteListener listener = (tookNs, bytes) -> {};
 
     /** Whose log this is. */
     interface Owner {
@@ -155,8 +157,11 @@ final class SegmentLogStorage implements LogStorage {
     @Override
     public int appendEntries(List<LogEntry> entries) {
         List<LogRecord> records = new ArrayList<>(entries.size());
+        long bytes = 0;
         for (LogEntry entry : entries) {
-            records.add(record(entry));
+            LogRecord record = record(entry);
+            records.add(record);
+            bytes += record.body().remaining();
         }
         long sequence = store.nextSequence();
         long startNs = System.nanoTime();
@@ -166,12 +171,18 @@ final class SegmentLogStorage implements LogStorage {
         });
         long tookNs = System.nanoTime() - startNs;
         appends.record(tookNs);
-        writingNs.addAndGet(store.nextSequence() == sequence ? tookNs : tookNs / FORCES_AT_A_START);
+        long countedNs = store.nextSequence() == sequence ? tookNs : tookNs / FORCES_AT_A_START;
+        writingNs.addAndGet(countedNs);
+        listener.written(countedNs, bytes);
         return appended ? records.size() : 0;
     }
 
     long writingNs() {
         return writingNs.get();
+    }
+
+    void onWrite(WriteListener told) {
+        listener = told;
     }
 
     private static LogRecord record(LogEntry entry) {

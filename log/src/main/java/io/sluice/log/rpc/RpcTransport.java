@@ -10,6 +10,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -68,9 +69,9 @@ public record RpcTransport(
         /**
          * Told, before anything is sent, who will replicate over the client.
          *
-         * @param storedIndexes the last entry that each peer has acknowledged over its present connection, or 0
+         * @param storedIndexes the last entry that a matching peer has acknowledged over its connection, or 0
          */
-        default void replicators(ReplicatorGroup group, ToLongFunction<Endpoint> storedIndexes) {}
+        default void replicators(ReplicatorGroup group, ToLongFunction<Predicate<Endpoint>> storedIndexes) {}
 
         /** Whether the replica must send neither entries, heartbeats nor requests for votes. */
         default boolean isMuted() {

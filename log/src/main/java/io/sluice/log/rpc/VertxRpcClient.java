@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,12 +85,15 @@ final class VertxRpcClient implements RpcClient {
         holder().replicators(replicatorGroup, this::storedIndex);
     }
 
-    private long storedIndex(Endpoint peer) {
-        CompletableFuture<RpcConnection> connection = connections.get(peer);
-        if (connection == null || !connection.isDone() || connection.isCompletedExceptionally()) {
-            return 0;
+    private long storedIndex(Predicate<Endpoint> peer) {
+        long index = 0;
+        for (Map.Entry<Endpoint, CompletableFuture<RpcConnection>> each : connections.entrySet()) {
+            CompletableFuture<RpcConnection> connection = each.getValue();
+            if (peer.test(each.getKey()) && connection.isDone() && !connection.isCompletedExceptionally()) {
+                index = Math.max(index, connection.join().storedIndex());
+            }
         }
-        return connection.join().storedIndex();
+        return index;
     }
 
     @Override

@@ -112,6 +112,22 @@ final class ThreeNodesTest {
     }
 
     @Test
+    void eachReplicaTellsOfItsWritesAndTheLeaderKnowsWhatEachFollowerHasStored() throws Exception {
+        Map<String, Long> writtenBytes = new ConcurrentSkipListMap<>();
+        members.forEach(
+                (id, member) -> member.log().onWrite((tookNs, bytes) -> writtenBytes.merge(id, bytes, Long::sum)));
+        append("one", 10_000);
+
+        ReplicatedLog log = leader().log();
+        long index = log.status().lastIndex();
+        for (String id : members.keySet()) {
+            await(() -> writtenBytes.getOrDefault(id, 0L) >= 10_000);
+            await(() -> id.equals(log.leader()) || log.storedIndex(id) >= index);
+        }
+        assertThat(log.storedIndex("n4")).isZero();
+    }
+
+    @Test
     void losesNothingConfirmedWhenTheLeaderStops() throws Exception {
         List<String> confirmed = new ArrayList<>();
         for (int round = 0; round < 3; round++) {

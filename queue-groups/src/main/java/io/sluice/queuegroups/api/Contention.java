@@ -50,6 +50,7 @@ public final class Contention {
     private final LongToIntFunction weights;
     private final FadingLevel cores;
     private final FadingLevel disk;
+    private final FadingLevel followerDisk;
     /** The latest request of a light tenant. */
     private volatile Seen light;
 
@@ -80,6 +81,7 @@ public final class Contention {
         this.nowNs = nowNs;
         this.cores = new FadingLevel(FADING_NS, MAX_LEVEL, nowNs.getAsLong());
         this.disk = new FadingLevel(DISK_FADING_NS, MAX_DISK_LEVEL, nowNs.getAsLong());
+        this.followerDisk = new FadingLevel(DISK_FADING_NS, MAX_DISK_LEVEL, nowNs.getAsLong());
         this.light = new Seen(0, nowNs.getAsLong() - RECENT_NS);
         this.lightBefore = light;
     }
@@ -108,6 +110,14 @@ public final class Contention {
         return levelIfLightIsActive(disk);
     }
 
+    /**
+     * Returns the level of the disk for light tenants that other nodes serve. It throttles nobody until the
+     * {@linkplain DiskWaits reports} show that these tenants need this disk.
+     */
+    public double followerDiskLevel() {
+        return followerDisk.at(nowNs());
+    }
+
     private double levelIfLightIsActive(FadingLevel level) {
         long now = nowNs();
         return now - light.atNs < RECENT_NS ? level.at(now) : 0;
@@ -127,7 +137,16 @@ public final class Contention {
 
     /** Records how long a light tenant waited for other writes to the disk. */
     public void waitedForDisk(long durationNs) {
-        disk.raise((double) durationNs / SLOW_STEP_NS * FADING_NS / DISK_FADING_NS, nowNs());
+        disk.raise(diskLevelOf(durationNs), nowNs());
+    }
+
+    /** Records how long a write waited for the disk, in a shard whose leader serves a light tenant on another node. */
+    public void waitedAsFollower(long durationNs) {
+        followerDisk.raise(diskLevelOf(durationNs), nowNs());
+    }
+
+    private static double diskLevelOf(long waitedNs) {
+        return (double) waitedNs / SLOW_STEP_NS * FADING_NS / DISK_FADING_NS;
     }
 
     /**

@@ -44,6 +44,7 @@ public final class HeavyTenants {
     private long heavyWeights;
     private long periodBeganNs;
     private long pauseEndNs;
+    private boolean held;
 
     /** The recent usage of one tenant. */
     private static final class Use {
@@ -157,12 +158,11 @@ public final class HeavyTenants {
     }
 
     /**
-     * Records work for heavy tenants that also occupied the disk for {@code diskNs}. One pause relieves both the cores
-     * and the disk, so the longer of the two pauses applies.
+     * Records work for heavy tenants that also occupied a disk, which asks for a pause of {@code diskPauseNs}. One
+     * pause relieves both the cores and the disk, so the longer of the two pauses applies.
      */
-    public void recordWork(long durationNs, long diskNs) {
-        double diskPauseNs = diskNs == 0 ? 0 : contention.diskLevel() * diskNs;
-        long pauseNs = (long) Math.max(contention.level() * durationNs, diskPauseNs);
+    public void recordWork(long durationNs, long diskPauseNs) {
+        long pauseNs = Math.max((long) (contention.level() * durationNs), diskPauseNs);
         if (pauseNs > 0) {
             long nowNs = contention.nowNs();
             long leftNs = Math.max(pauseEndNs - nowNs, -MIN_PAUSE_NS);
@@ -170,8 +170,13 @@ public final class HeavyTenants {
         }
     }
 
+    /** Begins or ends a pause of unknown length. While it lasts, {@link #pauseMs} is at least 1. */
+    public void hold(boolean isHeld) {
+        held = isHeld;
+    }
+
     /** Returns how long heavy tenants must still wait, rounded up; 0 if they are not paused. */
     public long pauseMs() {
-        return Math.max(0, (pauseEndNs - contention.nowNs() + 999_999) / 1_000_000);
+        return Math.max(held ? 1 : 0, (pauseEndNs - contention.nowNs() + 999_999) / 1_000_000);
     }
 }

@@ -30,6 +30,15 @@ public interface QueueGroups {
      */
     void diskReported(String node, boolean isShort);
 
+    /** Returns how long light tenants wait for this node's disk, for the node's next report. */
+    DiskWaits diskWaits();
+
+    /**
+     * Records the waits for a node's disk. Each node, including this one, reports them about once a second. Heavy
+     * tenants are then throttled in the shards that have a replica on a contended disk.
+     */
+    void diskWaitsReported(String node, DiskWaits waits);
+
     /** Stops accepting commands, waits up to 5 s for the queued ones to reach the log, and then closes the logs. */
     Future<Void> close();
 

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.bus;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Encodes events between nodes: {@code u8 form, u64 origin, u16 shard, u64 term, u32 version, u8 light, u64 fairBytes,
  * u32 count}, then for each event {@code u32 length of all that follows, u8 kind, u64 sender} and its fields.
  *
+ * <p>Bit 0 of {@code light} is {@link Sharing#servesLight}. With {@link FormatFeature#CREDIT_LIMITS}, the other bits
+ * are the binary logarithm of {@link Sharing#maxCreditBytes}, or 0 without that limit.
+ *
  * <p>The decoder skips fields that a newer release has added to an event. It also skips an event of an unknown kind,
  * which can only be the response to a command that this release never sends.
  */
@@ -43,14 +47,26 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
     public void write(Buffer target, EventBatch batch) {
         target.appendByte(VERSION).appendLong(batch.origin()).appendShort((short) batch.shard());
         target.appendLong(batch.term()).appendInt(batch.version());
-        target.appendByte((byte) (batch.sharing().servesLight() ? 1 : 0))
-                .appendLong(batch.sharing().fairBytes());
+        writeSharing(target, batch.sharing(), batch.version());
         target.appendInt(batch.events().size());
         for (ShardEvent event : batch.events()) {
             int start = target.length();
             write(target.appendInt(0), event);
             target.setInt(start, target.length() - start - 4);
         }
+    }
+
+    private static void writeSharing(Buffer target, Sharing sharing, int version) {
+        boolean limitsCredit = sharing.maxCreditBytes() > 0 && FormatFeature.CREDIT_LIMITS.isIn(version);
+        int creditLog2 = limitsCredit ? Integer.numberOfTrailingZeros(sharing.maxCreditBytes()) : 0;
+        target.appendByte((byte) ((creditLog2 << 1) | (sharing.servesLight() ? 1 : 0)));
+        target.appendLong(sharing.fairBytes());
+    }
+
+    private static Sharing readSharing(WireCursor in) {
+        int light = in.u8();
+        int creditLog2 = light >> 1;
+        return new Sharing((light & 1) != 0, in.i64(), creditLog2 == 0 ? 0 : 1 << creditLog2);
     }
 
     @Override
@@ -61,7 +77,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         int shard = in.u16();
         long term = in.i64();
         int version = in.i32();
-        Sharing sharing = new Sharing(in.u8() != 0, in.i64());
+        Sharing sharing = readSharing(in);
         int count = in.count();
         List<ShardEvent> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

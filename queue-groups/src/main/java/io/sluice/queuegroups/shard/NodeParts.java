@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.queuegroups.shard.append.ClusterContention;
 import io.sluice.queuegroups.shard.dispatch.TurnClock;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.stats.NodeStats;
@@ -13,6 +14,7 @@ record NodeParts(
         NodeStats stats,
         ShardThreads threads,
         ReplicaDisks disks,
+        ClusterContention contention,
         ShardRouter router,
         TurnClock turns) {
     /** Adds the tenant's counts in other shards to the command, unless quotas apply to each shard separately. */

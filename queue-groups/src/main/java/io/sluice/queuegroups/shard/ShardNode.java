@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.Contention;
+import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.queuegroups.api.QueueGroups;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardRouter;
@@ -10,6 +11,7 @@ import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
+import io.sluice.queuegroups.shard.append.ClusterContention;
 import io.sluice.queuegroups.shard.dispatch.TurnClock;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.stats.NodeStats;
@@ -34,6 +36,7 @@ public final class ShardNode implements QueueGroups {
     private final ShardThreads threads;
     private final NodeStats stats;
     private final ReplicaDisks disks;
+    private final ClusterContention clusterContention;
     private final TurnClock turns;
     private final BusRouter router;
     /** The open logs of the shards that this node holds. */
@@ -61,6 +64,7 @@ public final class ShardNode implements QueueGroups {
         this.threads = ShardThreads.start(env.vertx(), env.groups().bodyReaderThreads(), contention);
         this.stats = new NodeStats(env.meters(), env.tenants(), env.tenants().heap());
         this.disks = new ReplicaDisks(env.clocks().steadyMs());
+        this.clusterContention = new ClusterContention(env.node().id(), contention, env.placement());
         this.turns = new TurnClock(contention::nowNs);
         this.router = new BusRouter(
                 env.vertx(),
@@ -134,7 +138,7 @@ public final class ShardNode implements QueueGroups {
         if (shards.containsKey(shard)) {
             return deploy(shard + 1);
         }
-        NodeParts parts = new NodeParts(env, stats, threads, disks, router, turns);
+        NodeParts parts = new NodeParts(env, stats, threads, disks, clusterContention, router, turns);
         return env.vertx()
                 .deployVerticle(new ShardVerticle(shard, parts, log -> shards.put(shard, log)))
                 .compose(id -> {
@@ -186,6 +190,16 @@ public final class ShardNode implements QueueGroups {
     @Override
     public void diskReported(String node, boolean isShort) {
         disks.heard(node, isShort);
+    }
+
+    @Override
+    public DiskWaits diskWaits() {
+        return clusterContention.own();
+    }
+
+    @Override
+    public void diskWaitsReported(String node, DiskWaits waits) {
+        clusterContention.reported(node, waits);
     }
 
     /** While no leader is known, a replica that says so: this node's own, if it has one. */

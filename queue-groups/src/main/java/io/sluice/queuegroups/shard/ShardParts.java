@@ -22,6 +22,7 @@ import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Outages;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.append.ReplicaContention;
 import io.sluice.queuegroups.shard.compaction.AbortedShedder;
 import io.sluice.queuegroups.shard.compaction.Compactor;
 import io.sluice.queuegroups.shard.dispatch.Bodies;
@@ -142,10 +143,24 @@ final class ShardParts {
         this.leaveCensus = stats.census().add(shard, machine::counts);
         this.requests = new ShardRequests(context, replica, node, leader, internalResponses, shardStats);
         if (!ShardNumbers.isMemoryShard(shard)) {
-            ShardMeters.watch(env.meters(), shard, machine);
-            leader.sealWith(
-                    new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey, machine::machineVersion));
+            connectDisk();
         }
+    }
+
+    /** Sets up what only a shard with a log on disk has. */
+    private void connectDisk() {
+        ShardMeters.watch(env.meters(), shard, machine);
+        leader.sealWith(new EntrySealer(env.tenants()::encrypts, env.tenants()::storageKey, machine::machineVersion));
+        ReplicaContention replicas = new ReplicaContention(shard, node.contention(), log);
+        log.onWrite(replicas);
+        leader.throttleFor(replicas);
+        env.meters()
+                .gauge(
+                        "sluice_shard_replica_contention_level",
+                        "Highest level of contention that nodes report for the disks of the shard's replicas",
+                        replicas::level,
+                        "shard",
+                        Integer.toString(shard));
     }
 
     /** Connects these parts to the machine; blocks while an entry is being applied. */

@@ -175,6 +175,16 @@ class WireTest {
     }
 
     @Test
+    void aLimitOfCreditArrivesFromFormat6On() {
+        for (Sharing sharing : List.of(new Sharing(false, 5, 32 << 10), new Sharing(true, 5, 512 << 10))) {
+            EventBatch sent = new EventBatch(ORIGIN, 3, 1, 6, sharing, List.of());
+            assertThat(roundTrip(new EventWire(), sent)).isEqualTo(sent);
+        }
+        EventBatch older = new EventBatch(ORIGIN, 3, 1, 5, new Sharing(false, 5, 32 << 10), List.of());
+        assertThat(roundTrip(new EventWire(), older).sharing()).isEqualTo(new Sharing(false, 5));
+    }
+
+    @Test
     void forwardingArrivesAsItWasSent() {
         EventBatch sent =
                 new EventBatch(ORIGIN, 3, 1, 3, new Sharing(true, 5), List.of(new ShardEvent.Forwarding(1, 2, 3)));

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.benchmark.chaos.disk.DiskOrder;
 import io.sluice.benchmark.chaos.disk.FaultyFiles;
+import io.sluice.client.Publisher;
+import io.sluice.client.PublisherOptions;
+import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNodeSpec;
 import io.sluice.local.NodeLauncher;
+import io.sluice.protocol.Message;
 import io.vertx.core.Vertx;
 import java.io.File;
 import java.io.IOException;
@@ -96,6 +100,54 @@ class UnhealthyNodeIT {
         RELAYS.values().forEach(relay -> relay.block(false));
         cluster.heal();
         Eventually.holds(() -> !get(0, "/v1/cluster").contains("\"ailments\":[\""), () -> "a node stays unhealthy");
+    }
+
+    /** The flood's leader has a fast disk and serves no light tenant, unless it happens to lead both shards. */
+    @Test
+    @Order(0)
+    void leaderOfAFloodThrottlesItForTheDisksOfItsFollowers() throws Exception {
+        String key = cluster.onboard(0, "flood", "orders/created");
+        try (Load light = Load.of(cluster, "light")) {
+            TestNode.move(cluster.node(0), "flood", "orders", 0);
+            TestNode.move(cluster.node(0), "light", "orders", 1);
+            int leader = cluster.leader(0, "shard-0");
+            light.consumeOn(light.leader(0)).produceOn(light.leader(0)).passes(100);
+            try (SluiceClient client = cluster.connect(leader, "flood", key)) {
+                orderFollowers(leader, DiskOrder.RATE + 10_000_000);
+                Publisher flood = client.publisher("orders", PublisherOptions.DEFAULT);
+                Eventually.holds(
+                        () -> meanEntryBytes(flood, leader) < 128 << 10
+                                && shardMetric(leader, "replica_contention_level") > 0.5,
+                        () -> "the flood is not throttled: " + get(leader, "/metrics"));
+            } finally {
+                orderFollowers(leader, "");
+            }
+            light.finish("contended disks");
+        }
+    }
+
+    private static void orderFollowers(int leader, String order) throws IOException {
+        new DiskOrder(orders(TestCluster.after(leader, 1))).give(order);
+        new DiskOrder(orders(TestCluster.after(leader, 2))).give(order);
+    }
+
+    /** Publishes 4 MB, and returns the mean size of the log entries that they took. */
+    private static double meanEntryBytes(Publisher flood, int leader) throws InterruptedException {
+        double entriesBefore = shardMetric(leader, "entries_total");
+        Message message = Message.of(new byte[8_000]);
+        for (int i = 0; i < 500; i++) {
+            flood.publish("created", message, (sequence, rejection) -> {});
+        }
+        assertThat(flood.awaitOutcomes(60_000)).isTrue();
+        return 4e6 / (shardMetric(leader, "entries_total") - entriesBefore);
+    }
+
+    private static double shardMetric(int node, String name) {
+        return get(node, "/metrics")
+                .lines()
+                .filter(line -> line.startsWith("sluice_shard_" + name + "{") && line.contains("shard=\"0\""))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 
     @ParameterizedTest

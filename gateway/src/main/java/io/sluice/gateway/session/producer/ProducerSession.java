@@ -406,7 +406,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     void raiseCredit() {
         boolean held = scope.flow.operations.holds(raiseCredit);
         if (!held && !admission.isThrottled()) {
-            raiseCredit(Long.MAX_VALUE);
+            raiseCredit(shardCredit());
         } else if (!held && window.isLow()) {
             scope.flow.publishThrottle.turn(grantCredit);
             if (scope.flow.publishThrottle.paused() && window.isLow()) {
@@ -421,6 +421,12 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         }
     }
 
+    /** Returns the most unused credit that the shard allows. Small commands delay light tenants less on a busy disk. */
+    private long shardCredit() {
+        int maxBytes = scope.shards.sharing(route.shard()).maxCreditBytes();
+        return maxBytes == 0 || scope.isLight() ? Long.MAX_VALUE : maxBytes;
+    }
+
     /** Returns whether the producer waits for credit because of the tenant's publish rate. */
     public boolean awaitsCredit() {
         return scope.flow.publishThrottle.isAwaitedBy(grantCredit);
@@ -433,7 +439,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         if (!acceptsCredit()) {
             return;
         }
-        long credit = admission.reserve(window.nextWindow(), window.room());
+        long credit = admission.reserve(Math.min(window.nextWindow(), shardCredit()), window.room());
         if (credit == 0) {
             scope.flow.publishThrottle.awaitFirst(grantCredit);
         } else {

@@ -6,9 +6,15 @@ import java.util.function.LongSupplier;
  * Measures how long this node's disk takes for the entries of one log, and how much of that time is a wait for other
  * writes. A disk that is always slow causes no such wait, since throttling would not shorten its fsyncs.
  *
- * <p><em>Confined to:</em> the shard's context.
+ * <p><em>Confined to:</em> one thread.
  */
 final class DiskTime {
+    /**
+     * The disk time that is attributed to the light tenants' own bytes, as at 50 MB/s. Throttling other tenants would
+     * not shorten that time.
+     */
+    static final long OWN_WRITE_NS_PER_BYTE = 20;
+
     /** The recorded minimum write time doubles over this period, since a disk can become slower for good. */
     private static final double DOUBLING_NS = 10e9;
 
@@ -49,6 +55,11 @@ final class DiskTime {
     Write committed(long nowNs) {
         long tookNs = writingNs.getAsLong() - seenNs;
         seenNs += tookNs;
+        return written(tookNs, nowNs);
+    }
+
+    /** Records a write whose duration the caller knows. */
+    Write written(long tookNs, long nowNs) {
         if (tookNs <= 0) {
             return new Write(0, 0);
         }

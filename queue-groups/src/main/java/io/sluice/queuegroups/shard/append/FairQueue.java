@@ -75,6 +75,7 @@ public final class FairQueue {
 
     private long servedSlowMs = Long.MIN_VALUE / 2;
     private volatile long servedLightMs = Long.MIN_VALUE / 2;
+    private volatile int maxCreditBytes;
 
     /** A tenant's share in the fair append, 1–100. */
     public interface Weights {
@@ -283,9 +284,14 @@ public final class FairQueue {
         return steadyMs.getAsLong() - servedLightMs < RECENT_MS;
     }
 
+    /** Sets {@link Sharing#maxCreditBytes}. */
+    void limitCredit(int maxBytes) {
+        maxCreditBytes = maxBytes;
+    }
+
     /** Any thread. */
     public Sharing sharing() {
-        return new Sharing(servesLight(), 2 * heavy.allowance() * Sharing.PERIOD_MS / 1_000);
+        return new Sharing(servesLight(), 2 * heavy.allowance() * Sharing.PERIOD_MS / 1_000, maxCreditBytes);
     }
 
     private void grant(Lane lane, boolean isNew) {

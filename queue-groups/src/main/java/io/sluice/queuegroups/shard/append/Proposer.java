@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a light tenant is served alongside heavy ones, entries are small and only one is in flight, since the light
  * tenant waits for all entries in flight. Under {@link Contention}, the same applies to the commands of
- * {@link HeavyTenants}. Their share of an entry's work and disk time counts towards their next pause.
+ * {@link HeavyTenants}. Their share of an entry's work and disk time counts towards their next pause. The
+ * {@link DiskThrottle} limits their bytes that wait for contended disks.
  *
  * <p><em>Invariants:</em> the entries in flight have at most the bytes of {@code inFlightEntries} entries of the
  * maximum size. The outcome of every command is reported exactly once.
@@ -44,18 +45,13 @@ public final class Proposer {
 
     private static final long PATIENCE_MS = 5;
 
-    /**
-     * The disk time that is attributed to the light tenants' own bytes, as at 50 MB/s. Throttling other tenants would
-     * not shorten that time.
-     */
-    private static final long OWN_WRITE_NS_PER_BYTE = 20;
-
     private final Context context;
     private final ReplicatedLog log;
     private final FairQueue queue;
     private final HeavyTenants heavy;
     private final Contention contention;
     private final DiskTime disk;
+    private final DiskThrottle throttle;
     private final Limits limits;
     private final Listener listener;
     private final LongSupplier clockMs;
@@ -79,7 +75,7 @@ public final class Proposer {
      * @param heavyPart how much of a small entry the commands of heavy tenants would fill, from 0 to 1
      * @param timeBytes the expected apply time, as {@link ApplyCosts} counts it
      */
-    private record Gathered(List<Pending> commands, double heavyPart, long lightBytes, int timeBytes) {}
+    private record Gathered(List<Pending> commands, double heavyPart, int heavyBytes, long lightBytes, int timeBytes) {}
 
     /**
      * The limits on the size and number of entries.
@@ -125,6 +121,7 @@ public final class Proposer {
         this.heavy = queue.heavy();
         this.contention = heavy.contention();
         this.disk = new DiskTime(log::writingNs);
+        this.throttle = new DiskThrottle(queue, disk);
         this.limits = limits;
         this.clockMs = clockMs;
         this.listener = listener;
@@ -138,6 +135,11 @@ public final class Proposer {
     /** Call it before the first command. Without it, no outage is logged. */
     public void logOutages(Outages found) {
         outages = found;
+    }
+
+    /** Call it before the first command. Without it, heavy tenants are throttled only for this node's disk. */
+    public void throttleFor(DiskThrottle.Replicas replicas) {
+        throttle.watch(replicas);
     }
 
     /** No entry is appended while the condition holds. Commands wait meanwhile, up to the limits of their queue. */
@@ -205,9 +207,8 @@ public final class Proposer {
         return queue.servesLight() || (lastWasHeavy && isContended()) ? 1 : limits.inFlightEntries();
     }
 
-    /** A log in memory takes nothing from the disk. */
     private boolean isContended() {
-        return contention.isHigh() || (disk.isUsed() && contention.diskLevel() >= 1);
+        return contention.isHigh() || throttle.level() >= 1;
     }
 
     private int batchBytes() {
@@ -223,7 +224,7 @@ public final class Proposer {
         List<Pending> commands = new ArrayList<>();
         int room = batchBytes() - ShardEntry.HEADER_BYTES;
         boolean small = room < SMALL_BATCH_BYTES;
-        int maxHeavyBytes = isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE;
+        int maxHeavyBytes = Math.min(throttle.beginEntry(), isContended() ? SMALL_BATCH_BYTES : Integer.MAX_VALUE);
         int heavyBytes = 0;
         long allBytes = 0;
         int timeBytes = 0;
@@ -243,8 +244,8 @@ public final class Proposer {
             heavyBytes += heavy.isHeavy(next.command().tenantId()) ? bytes : 0;
             next = heavyBytes < maxHeavyBytes ? queue.poll(room) : null;
         }
-        return new Gathered(
-                commands, Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES), allBytes - heavyBytes, timeBytes);
+        double heavyPart = Math.min(1, heavyBytes / (double) SMALL_BATCH_BYTES);
+        return new Gathered(commands, heavyPart, heavyBytes, allBytes - heavyBytes, timeBytes);
     }
 
     private void failWithoutKey(Pending pending) {
@@ -266,12 +267,14 @@ public final class Proposer {
         // By their size alone, hundreds of entries with a few slow commands each could be in flight.
         int flightBytes = Math.max(sizeBytes, gathered.timeBytes);
         countInFlight(1, flightBytes, startNs);
+        throttle.appended(commands, gathered.heavyBytes);
         appended(entry).whenComplete((index, failure) -> {
             long applyBeganNs = contention.nowNs() - listener.lastApplyNs();
             context.runOnContext(now -> {
                 long endNs = contention.nowNs();
                 long busyNs = busy ? endNs - changedNs : 0;
                 countInFlight(-1, -flightBytes, endNs);
+                throttle.completed(failure == null ? index : 0, gathered.heavyBytes);
                 outages.endEntry(entryMs, clockMs.getAsLong(), failure == null, inFlightCount > 0);
                 worked(startNs - beganNs + endNs - applyBeganNs, disk.committed(endNs), gathered);
                 listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
@@ -283,11 +286,12 @@ public final class Proposer {
     /** @param durationNs to pack an entry, to apply it, and for this event loop to learn of that */
     private void worked(long durationNs, DiskTime.Write write, Gathered gathered) {
         contention.stepTook(durationNs);
-        long waitedNs = write.waitedNs() - gathered.lightBytes * OWN_WRITE_NS_PER_BYTE;
+        long waitedNs = write.waitedNs() - gathered.lightBytes * DiskTime.OWN_WRITE_NS_PER_BYTE;
         if (waitedNs > 0 && heldUpLight(gathered.commands)) {
             contention.waitedForDisk(waitedNs);
         }
-        heavy.recordWork((long) (durationNs * gathered.heavyPart), (long) (write.tookNs() * gathered.heavyPart));
+        double diskPauseNs = throttle.level() * write.tookNs() * gathered.heavyPart;
+        heavy.recordWork((long) (durationNs * gathered.heavyPart), (long) diskPauseNs);
     }
 
     private boolean heldUpLight(List<Pending> commands) {

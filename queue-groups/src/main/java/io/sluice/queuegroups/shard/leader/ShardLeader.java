@@ -11,6 +11,7 @@ import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.bus.CommandBatch;
 import io.sluice.queuegroups.bus.LoopReport;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.append.DiskThrottle;
 import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Outages;
 import io.sluice.queuegroups.shard.append.Pending;
@@ -117,6 +118,11 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     /** Has bodies encrypted before they are logged. */
     public void sealWith(EntrySealer sealer) {
         proposer.sealWith(sealer);
+    }
+
+    /** Throttles heavy tenants for the disks of the other replicas too. */
+    public void throttleFor(DiskThrottle.Replicas replicas) {
+        proposer.throttleFor(replicas);
     }
 
     /** Appends no entry while the condition holds. */

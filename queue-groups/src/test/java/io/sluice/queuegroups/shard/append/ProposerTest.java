@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProposerTest {
     private static final long FLOOD = 1;
@@ -34,6 +36,7 @@ class ProposerTest {
     private final FairQueue queue = new FairQueue(16 << 10, tenant -> 1, heavy);
     private final List<Runnable> timers = new ArrayList<>();
     private final Vertx vertx = fake(Vertx.class, this::setTimer);
+    private final Follower follower = new Follower();
     private Proposer proposer = proposer(0);
 
     private Proposer proposer(int placeBytes) {
@@ -263,6 +266,102 @@ class ProposerTest {
         proposer.pump();
         write(1);
         assertThat(heavy.contention().diskLevel()).isZero();
+    }
+
+    @Test
+    void aFloodPausesForTheDiskOfAnotherNode() {
+        floodBesideContendedFollower(4);
+        assertThat(appended).hasSize(1);
+        assertThat(entryBytes).allMatch(bytes -> bytes < 66 << 10);
+        write(3);
+        assertThat(appended).isEmpty();
+        assertThat(heavy.pauseMs()).isBetween(10L, 12L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5, 128, 64", "0.25, 256, 128", "0.1, 640, 256"})
+    void theWindowAndTheCreditGrowWhileTheLevelFades(double level, int windowKib, int creditKib) {
+        proposer = proposer(5 * 256 << 10);
+        floodBesideContendedFollower(level);
+        assertThat(entryBytes.stream().mapToInt(bytes -> bytes).sum())
+                .isBetween((windowKib - 32) << 10, (windowKib + 2) << 10);
+        assertThat(queue.sharing().maxCreditBytes()).isEqualTo(creditKib << 10);
+
+        follower.level = 0.05;
+        finishOne();
+        assertThat(appended).hasSizeGreaterThanOrEqualTo(6);
+        assertThat(queue.sharing().maxCreditBytes()).isZero();
+    }
+
+    @Test
+    void aFloodWaitsUntilAContendedFollowerHasStoredItsEntryAndALightTenantDoesNot() {
+        floodBesideContendedFollower(1);
+        follower.storedIndex = 0;
+        finishOne();
+        assertThat(appended).isEmpty();
+
+        add(VICTIM, 300);
+        add(VICTIM, 300);
+        proposer.pump();
+        assertThat(entryBytes).last().matches(bytes -> bytes > 600 && bytes < 1_000);
+        finishOne();
+        timers.remove(0).run();
+        assertThat(appended).isEmpty();
+
+        follower.storedIndex = 1;
+        timers.remove(0).run();
+        assertThat(appended).hasSize(1);
+    }
+
+    @Test
+    void aFloodWaitsAtMostFiftyMillisecondsForAFollowerThatStoresNothing() {
+        floodBesideContendedFollower(1);
+        follower.storedIndex = 0;
+        for (int entry = 0; entry < 3; entry++) {
+            finishOne();
+            nowMs += 49;
+            timers.remove(0).run();
+            assertThat(appended).isEmpty();
+            nowMs++;
+            timers.remove(0).run();
+            assertThat(appended).hasSize(1);
+        }
+    }
+
+    @Test
+    void aFailedEntryLeavesTheWindow() {
+        floodBesideContendedFollower(1);
+        follower.storedIndex = 0;
+        appended.remove(0).completeExceptionally(new IllegalStateException("no leader"));
+        assertThat(appended).hasSize(1);
+    }
+
+    private static final class Follower implements DiskThrottle.Replicas {
+        double level;
+        long storedIndex = Long.MAX_VALUE;
+
+        @Override
+        public double level() {
+            return level;
+        }
+
+        @Override
+        public long storedIndex() {
+            return storedIndex;
+        }
+    }
+
+    /** No light tenant uses this node. */
+    private void floodBesideContendedFollower(double level) {
+        proposer.throttleFor(follower);
+        heavy.recordUsage(FLOOD, 1, 2_000_000);
+        add(FLOOD, 300);
+        proposer.pump();
+        write(1);
+        entryBytes.clear();
+        follower.level = level;
+        flood();
+        proposer.pump();
     }
 
     /** Of 200 ms, on a disk that takes 1 ms. */
