@@ -57,6 +57,12 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
 
     private static final int MIN_RETRY_MS = 100;
 
+    /**
+     * How long the shard's limit of credit still applies after the tenant was last heavy. A flood that waits for its
+     * outcomes sends nothing and so becomes light. With full credit, it would send its next burst in large commands.
+     */
+    private static final long CREDIT_LIMIT_NS = 5_000_000_000L;
+
     /** The phases of a producer's life. */
     private enum State {
         OPENING,
@@ -107,6 +113,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     /** The client's next sequence number. It is ahead of the log's while publishes wait for a rate limit. */
     private long nextSequence;
 
+    private long limitedUntilNs;
+
     private PublishWindow window = PublishWindow.none();
     private ProducerLog log;
 
@@ -133,6 +141,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
                 new ThrottledPublishes(scope, request.group(), this::validate, writer::rejectsOverRate, this::process);
         this.timer = new RetransmissionTimer(scope.shards.retransmissions(), this, OVERDUE_SWEEPS);
         this.log = newLog(0, 0);
+        this.limitedUntilNs = scope.loop.timers().nowNs();
         open();
         timer.requested();
     }
@@ -424,7 +433,14 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     /** Returns the most unused credit that the shard allows. Small commands delay light tenants less on a busy disk. */
     private long shardCredit() {
         int maxBytes = scope.shards.sharing(route.shard()).maxCreditBytes();
-        return maxBytes == 0 || scope.isLight() ? Long.MAX_VALUE : maxBytes;
+        if (maxBytes == 0) {
+            return Long.MAX_VALUE;
+        }
+        long nowNs = scope.loop.timers().nowNs();
+        if (!scope.isLight()) {
+            limitedUntilNs = nowNs + CREDIT_LIMIT_NS;
+        }
+        return nowNs - limitedUntilNs < 0 ? maxBytes : Long.MAX_VALUE;
     }
 
     /** Returns whether the producer waits for credit because of the tenant's publish rate. */
