@@ -23,6 +23,7 @@ import io.sluice.queuegroups.shard.append.FairQueue;
 import io.sluice.queuegroups.shard.append.Outages;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.append.Proposer;
+import io.sluice.queuegroups.shard.append.ReplicaContention;
 import io.sluice.queuegroups.shard.compaction.AbortedShedder;
 import io.sluice.queuegroups.shard.compaction.Compactor;
 import io.sluice.queuegroups.shard.compress.EntryCompressor;
@@ -147,6 +148,7 @@ final class ShardParts {
         if (!ShardNumbers.isMemoryShard(shard)) {
             ShardMeters.watch(env.meters(), shard, machine);
             encryptAndCompress();
+            throttleForReplicas();
         }
     }
 
@@ -159,6 +161,19 @@ final class ShardParts {
                 compresses,
                 (tenantId, plainBytes, storedBytes) ->
                         node.stats().tenant(tenantId).compressed(plainBytes, storedBytes)));
+    }
+
+    private void throttleForReplicas() {
+        ReplicaContention replicas = new ReplicaContention(shard, node.contention(), log);
+        log.onWrite(replicas);
+        leader.throttleFor(replicas);
+        env.meters()
+                .gauge(
+                        "sluice_shard_replica_contention_level",
+                        "Highest level of contention that nodes report for the disks of the shard's replicas",
+                        replicas::level,
+                        "shard",
+                        Integer.toString(shard));
     }
 
     /** Connects these parts to the machine; blocks while an entry is being applied. */
