@@ -81,6 +81,23 @@ final class CompressionSettingIT {
     }
 
     @Test
+    void aDryRunWarnsOfTopicsWhoseConsumersWouldGetZstd(Vertx vertx) throws Exception {
+        try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
+            enter(server);
+            String warning = "a Kafka consumer without that codec fails";
+            server.put(ACME, "{'groups':[{'name':'kafka','queues':[{'name':'orders','form':'stream'}]}]}");
+            assertThat(server.put(ACME + "?dryRun=true", ZSTD).raw().body()).doesNotContain(warning);
+
+            server.patch(ACME + "/groups/kafka/queues/orders", "{'labels':{'kafka.compression.type':'zstd'}}");
+            assertThat(server.put(ACME + "?dryRun=true", ZSTD).raw().body()).contains("kafka/orders", warning);
+            assertThat(server.put("/plans/standard?dryRun=true", "{'limits':{},'compression':'zstd'}")
+                            .raw()
+                            .body())
+                    .contains("kafka/orders", warning);
+        }
+    }
+
+    @Test
     void needsTheLibraryOnEveryNodeAlsoAfterItIsSwitchedOff(Vertx vertx) throws Exception {
         try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
             enter(server);

@@ -104,7 +104,7 @@ public final class CommandReader {
         if (!hasKnownHeader) {
             return "entry version " + entry.get(start) + ", kind " + entry.get(start + 1)
                     + "; this release reads version " + ShardEntry.VERSION + ", kind " + ShardEntry.KIND_COMMANDS
-                    + " to " + ShardEntry.KIND_SEALED_COMPRESSED;
+                    + " to " + ShardEntry.KIND_COMPRESSED;
         }
         return !unknownType
                 ? null

@@ -25,9 +25,6 @@ public final class EntryMessages {
     @FunctionalInterface
     public interface Opener {
         void open(int start, int end);
-
-        /** Opens all bodies that must also be decompressed. A failure is left for {@link #open} to report. */
-        default void openCompressed() {}
     }
 
     private EntryMessages(ByteBuffer entry, int[] positions, int[] blockStarts, Opener opener) {
@@ -69,12 +66,6 @@ public final class EntryMessages {
         }
         blocks.add(positions.size());
         return new EntryMessages(entry, positions.toIntArray(), blocks.toIntArray(), opener);
-    }
-
-    /** Decompresses all compressed bodies of a sealed entry now, so that an event loop may call {@link #slice}. */
-    public EntryMessages decompressed() {
-        opener.openCompressed();
-        return this;
     }
 
     /** Returns the size of the whole entry. */

@@ -21,28 +21,17 @@ public final class ShardEntry {
      * kind. The replica decompresses it before the machine or any reader sees it.
      */
     public static final int KIND_COMPRESSED = 3;
-    /** The kind of a sealed entry in which some bodies were compressed before encryption, from format version 6 on. */
-    static final int KIND_SEALED_COMPRESSED = 4;
 
     public static final int HEADER_BYTES = 14;
 
     private ShardEntry() {}
 
     public static boolean isSealed(ByteBuffer entry) {
-        return hasKind(entry, KIND_SEALED) || hasCompressedBodies(entry);
-    }
-
-    /** Returns whether the entry is sealed, and some of its bodies must be decompressed after their decryption. */
-    public static boolean hasCompressedBodies(ByteBuffer entry) {
-        return hasKind(entry, KIND_SEALED_COMPRESSED);
-    }
-
-    private static boolean hasKind(ByteBuffer entry, int kind) {
-        return entry.remaining() >= HEADER_BYTES && entry.get(entry.position() + 1) == kind;
+        return entry.remaining() >= HEADER_BYTES && entry.get(entry.position() + 1) == KIND_SEALED;
     }
 
     /** Sets the kind of an entry to sealed. The entry must begin at position 0 of the buffer. */
-    public static void markSealed(ByteBuffer entry, boolean hasCompressedBodies) {
-        entry.put(1, (byte) (hasCompressedBodies ? KIND_SEALED_COMPRESSED : KIND_SEALED));
+    public static void markSealed(ByteBuffer entry) {
+        entry.put(1, (byte) KIND_SEALED);
     }
 }

@@ -104,7 +104,7 @@ public final class DiskThrottle {
         }
         long roomBytes = windowBytes(level) - inFlightBytes - unstoredBytes;
         boolean isOverdue = inFlightBytes == 0 && contention.nowNs() - committedNs >= HeavyTenants.MAX_PAUSE_NS;
-        return isOverdue ? Math.max(MIN_WINDOW_BYTES, roomBytes) : roomBytes;
+        return isOverdue ? windowBytes(level) : roomBytes;
     }
 
     private static int windowBytes(double level) {

@@ -70,6 +70,21 @@ public final class CompressedEntry {
         return ByteBuffer.wrap(plain).asReadOnlyBuffer();
     }
 
+    /** Returns how many bytes of an entry are stored as they are. Call it only after {@link #decompress} has passed. */
+    public static int uncompressedBytes(ByteBuffer entry) {
+        if (!isCompressed(entry)) {
+            return entry.remaining();
+        }
+        int bytes = 0;
+        int at = entry.position() + HEADER_BYTES;
+        while (at < entry.limit()) {
+            int storedBytes = entry.getInt(at + Integer.BYTES);
+            bytes += storedBytes == entry.getInt(at) ? storedBytes : 0;
+            at += BLOCK_HEADER_BYTES + storedBytes;
+        }
+        return bytes;
+    }
+
     private static int checkedPlainBytes(ByteBuffer entry) throws IOException {
         int stated = entry.getInt(PLAIN_BYTES_AT);
         if (stated < ShardEntry.HEADER_BYTES || stated > MAX_PLAIN_BYTES) {

@@ -26,35 +26,52 @@ public final class CompressionRatios {
     /** A range that has this many stored bytes is not extended. */
     private static final long FULL_RANGE_BYTES = 256 << 10;
 
-    private static final int ENCODED_RANGE_BYTES = 6 * Long.BYTES;
+    private static final int ENCODED_SUMS_BYTES = 3 * Long.BYTES;
+    private static final int ENCODED_RANGE_BYTES = 2 * Long.BYTES + 2 * ENCODED_SUMS_BYTES;
 
     /** The ranges that have compressed entries, by their first index. */
     private final TreeMap<Long, Range> ranges = new TreeMap<>();
 
     /** The sums over all entries so far. Only their differences matter. */
-    private long plainSum;
-
-    private long storedSum;
+    private Sums sums = new Sums(0, 0, 0);
 
     /** The first index of the newest entry's block, and the sums before that block. */
     private long blockIndex = -1;
 
-    private long plainSumAtBlock;
-    private long storedSumAtBlock;
+    private Sums sumsAtBlock = sums;
+
+    /** @param uncompressed the part of both other sums that is stored as it is */
+    private record Sums(long plain, long stored, long uncompressed) {
+        static Sums read(ByteBuffer in) {
+            return new Sums(in.getLong(), in.getLong(), in.getLong());
+        }
+
+        void write(ByteBuffer out) {
+            out.putLong(plain).putLong(stored).putLong(uncompressed);
+        }
+    }
 
     /** Consecutive entries, with the sums before and after them. So two ranges can be joined across a gap. */
-    private record Range(
-            long first, long last, long plainBefore, long storedBefore, long plainAfter, long storedAfter) {
+    private record Range(long first, long last, Sums before, Sums after) {
         Range through(Range later) {
-            return new Range(first, later.last, plainBefore, storedBefore, later.plainAfter, later.storedAfter);
+            return new Range(first, later.last, before, later.after);
         }
 
         long storedBytes() {
-            return storedAfter - storedBefore;
+            return after.stored - before.stored;
         }
 
-        double storedShare() {
-            return Math.min(1, storedBytes() / (double) (plainAfter - plainBefore));
+        /**
+         * Returns the most that these live bytes take on disk. The uncompressed part of the range counts as live first,
+         * or the backlog of a tenant without compression would be relocated for the sake of its neighbours' ratio.
+         *
+         * @param part the share of the range's entries that have these bytes
+         */
+        double storedBytesOf(long liveBytes, double part) {
+            long uncompressed = after.uncompressed - before.uncompressed;
+            double ratio = (storedBytes() - uncompressed) / (double) (after.plain - before.plain - uncompressed);
+            double liveUncompressed = Math.min((double) liveBytes, uncompressed * part);
+            return liveUncompressed + (liveBytes - liveUncompressed) * Math.min(1, ratio);
         }
     }
 
@@ -62,20 +79,21 @@ public final class CompressionRatios {
         return ranges.isEmpty();
     }
 
-    /** Counts the next entry of the log. */
-    public void add(long index, int plainBytes, int storedBytes) {
+    /**
+     * Counts the next entry of the log.
+     *
+     * @param uncompressedBytes the part of the entry that is stored as it is
+     */
+    public void add(long index, int plainBytes, int storedBytes, int uncompressedBytes) {
         if ((index & ~BLOCK_MASK) != blockIndex) {
             blockIndex = index & ~BLOCK_MASK;
-            plainSumAtBlock = plainSum;
-            storedSumAtBlock = storedSum;
+            sumsAtBlock = sums;
         }
-        plainSum += plainBytes;
-        storedSum += storedBytes;
-        if (plainSum - plainSumAtBlock == storedSum - storedSumAtBlock) {
+        sums = new Sums(sums.plain + plainBytes, sums.stored + storedBytes, sums.uncompressed + uncompressedBytes);
+        if (sums.plain - sumsAtBlock.plain == sums.uncompressed - sumsAtBlock.uncompressed) {
             return;
         }
-        Range range =
-                new Range(blockIndex, blockIndex | BLOCK_MASK, plainSumAtBlock, storedSumAtBlock, plainSum, storedSum);
+        Range range = new Range(blockIndex, blockIndex | BLOCK_MASK, sumsAtBlock, sums);
         Range newest = ranges.isEmpty() ? null : ranges.lastEntry().getValue();
         if (newest != null
                 && (newest.last > blockIndex
@@ -118,9 +136,10 @@ public final class CompressionRatios {
         for (Range range : ranges.subMap(from, true, lastIndex, true).values()) {
             long last = Math.min(range.last, lastIndex);
             long inGap = next < range.first ? pins.liveBytes(next, range.first - 1) : 0;
-            long inRange = pins.liveBytes(Math.max(next, range.first), last);
+            long first = Math.max(next, range.first);
+            long inRange = pins.liveBytes(first, last);
             plainBytes += inGap + inRange;
-            storedBytes += inGap + inRange * range.storedShare();
+            storedBytes += inGap + range.storedBytesOf(inRange, (last - first + 1.0) / (range.last - range.first + 1));
             next = last + 1;
         }
         long inRest = next <= lastIndex ? pins.liveBytes(next, lastIndex) : 0;
@@ -136,14 +155,14 @@ public final class CompressionRatios {
         return ranges.size();
     }
 
-    /** Returns {@code i64 plain sum, i64 stored sum}, the six numbers of each range, and the CRC32C of all that. */
+    /** Returns the three sums, then each range's two indexes and six sums, each an {@code i64}, and their CRC32C. */
     public byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate(2 * Long.BYTES + ranges.size() * ENCODED_RANGE_BYTES + Integer.BYTES);
-        out.putLong(plainSum).putLong(storedSum);
+        ByteBuffer out = ByteBuffer.allocate(ENCODED_SUMS_BYTES + ranges.size() * ENCODED_RANGE_BYTES + Integer.BYTES);
+        sums.write(out);
         for (Range range : ranges.values()) {
             out.putLong(range.first).putLong(range.last);
-            out.putLong(range.plainBefore).putLong(range.storedBefore);
-            out.putLong(range.plainAfter).putLong(range.storedAfter);
+            range.before.write(out);
+            range.after.write(out);
         }
         return out.putInt(crc(out.array())).array();
     }
@@ -152,13 +171,13 @@ public final class CompressionRatios {
     public static CompressionRatios decode(byte[] bytes) {
         CompressionRatios table = new CompressionRatios();
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length < 2 * Long.BYTES + Integer.BYTES || in.getInt(bytes.length - Integer.BYTES) != crc(bytes)) {
+        if (bytes.length < ENCODED_SUMS_BYTES + Integer.BYTES
+                || in.getInt(bytes.length - Integer.BYTES) != crc(bytes)) {
             return table;
         }
-        table.plainSum = in.getLong();
-        table.storedSum = in.getLong();
+        table.sums = Sums.read(in);
         while (in.remaining() > ENCODED_RANGE_BYTES) {
-            Range range = new Range(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+            Range range = new Range(in.getLong(), in.getLong(), Sums.read(in), Sums.read(in));
             table.ranges.put(range.first, range);
         }
         return table;

@@ -107,7 +107,7 @@ public final class Bodies {
                 verticle.onContext(() -> arrived(index, null, null, window), taken);
                 return;
             }
-            EntryContent content = EntryContent.of(entry.decompressed());
+            EntryContent content = EntryContent.of(entry);
             Map<Long, EntryContent> ahead =
                     readAhead(log, following, StoredMessageReader.TURN_BYTES - content.sizeBytes());
             verticle.onContext(
@@ -127,8 +127,7 @@ public final class Bodies {
         for (int i = 0; i < following.size() && leftBytes > 0; i++) {
             long index = following.get(i).index();
             try {
-                EntryContent content = EntryContent.of(
-                        StoredMessageReader.required(log.read(index)).decompressed());
+                EntryContent content = EntryContent.of(StoredMessageReader.required(log.read(index)));
                 read.put(index, content);
                 leftBytes -= content.sizeBytes();
             } catch (IOException e) {

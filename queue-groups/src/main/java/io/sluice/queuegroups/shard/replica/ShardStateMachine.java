@@ -190,7 +190,7 @@ public final class ShardStateMachine implements LogStateMachine {
         long startNs = steadyNs.getAsLong();
         ByteBuffer plain = plainEntries.forApply(index, entry, term == 0 ? null : log);
         alone(() -> {
-            ratios.add(index, plain.remaining(), entry.remaining());
+            ratios.add(index, plain.remaining(), entry.remaining(), CompressedEntry.uncompressedBytes(entry));
             applyNow(index, plain);
         });
         lastApplyNs = steadyNs.getAsLong() - startNs;

@@ -123,7 +123,7 @@ public final class EntrySealer {
         if (!spans.isEmpty()) {
             spans.replaceAll(
                     span -> cipher().seal(target, span, Objects.requireNonNull(entryKeys.get(span.tenantId()))));
-            ShardEntry.markSealed(target, spans.stream().anyMatch(Span::compressed));
+            ShardEntry.markSealed(target);
             new SealTrailer(salt, spans).write(target);
         }
         return target.slice(0, target.position());

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages in a shard's log, and the one place where their bodies are decrypted.
  *
- * <p>A span is decrypted when {@link EntryMessages#slice} first needs it, which may throw {@link SealedBodyException}.
- * So no tenant pays for the bodies of another, or depends on its key. Safe for any thread.
+ * <p>A span is decrypted and decompressed when {@link EntryMessages#slice} first needs it, which may throw
+ * {@link SealedBodyException}. So no tenant pays for the bodies of another, or depends on its key. Safe for any thread.
  */
 public final class LoggedMessages {
     private final LogReader log;
@@ -29,10 +29,10 @@ public final class LoggedMessages {
         this.tenantKeys = tenantKeys;
     }
 
-    /** As {@link LogReader#cached}, but also null if bodies must be decompressed, which no event loop should do. */
+    /** As {@link LogReader#cached}. */
     public @Nullable EntryMessages cached(long index) {
         ByteBuffer entry = log.cached(index);
-        return entry == null || ShardEntry.hasCompressedBodies(entry) ? null : messagesOf(entry);
+        return entry == null ? null : messagesOf(entry);
     }
 
     /** As {@link LogReader#read}. */
@@ -84,23 +84,6 @@ public final class LoggedMessages {
                     opened.set(i);
                 }
                 at = span.end();
-            }
-        }
-
-        @Override
-        public void openCompressed() {
-            for (Span span : trailer.spans()) {
-                if (span.compressed()) {
-                    tryOpen(span);
-                }
-            }
-        }
-
-        private void tryOpen(Span span) {
-            try {
-                open(span.start(), span.end());
-            } catch (SealedBodyException ignored) {
-                // The span may belong to another tenant. Only a reader of its messages must get this failure.
             }
         }
 

@@ -16,7 +16,7 @@ class CompressionRatiosTest {
 
     private void add(long first, long last, int storedBytes) {
         for (long index = first; index <= last; index++) {
-            ratios.add(index, 1_000, storedBytes);
+            ratios.add(index, 1_000, storedBytes, storedBytes == 1_000 ? 1_000 : 0);
         }
     }
 
@@ -38,12 +38,23 @@ class CompressionRatiosTest {
     }
 
     @Test
+    void aBacklogWithoutCompressionCountsInFullBesideACompressingNeighbour() {
+        for (long index = 0; index < 160; index++) {
+            ratios.add(index, 5_000, 1_800, 1_000);
+        }
+        assertThat(ratios.storedShare(live(0, 159), 0, 159)).isEqualTo(1);
+        assertThat(ratios.storedShare(live(0, 159), 32, 63)).isCloseTo(1, within(0.001));
+        assertThat(ratios.storedShare((first, last) -> 5_000 * (last - first + 1), 0, 159))
+                .isCloseTo(0.36, within(0.001));
+    }
+
+    @Test
     void continuesAfterASnapshotAndIgnoresADamagedOne() {
         add(0, 20, 200);
         byte[] encoded = ratios.encode();
         CompressionRatios restored = CompressionRatios.decode(encoded);
-        restored.add(21, 21_000, 21_000);
-        restored.add(22, 42_000, 0);
+        restored.add(21, 21_000, 21_000, 0);
+        restored.add(22, 42_000, 0, 0);
         assertThat(restored.storedShare(live(0, 22), 0, 22)).isCloseTo(0.3, within(0.001));
 
         encoded[20]++;

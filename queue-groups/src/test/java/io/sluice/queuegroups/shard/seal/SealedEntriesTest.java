@@ -209,15 +209,13 @@ class SealedEntriesTest {
     }
 
     @Test
-    void compressedBodiesAreOpenedBeforeAnEventLoopGetsThem() throws IOException {
-        ByteBuffer entry = pack(sealer.compressing(tenantId -> true), publish(1, orders(9)), publish(2, orders(9)));
-        assertThat(logged(entry).cached(1)).isNull();
-
+    void theNeighbourOfACompressingTenantReadsTheSharedEntryFromMemory() {
+        ByteBuffer entry = pack(sealer.compressing(id -> id == 1), publish(1, orders(9)), publish(2, orders(9)));
         keys.remove(1L);
-        EntryMessages opened = read(entry).decompressed();
-        keys.remove(2L);
-        assertThat(opened.slice(9, 1)).isEqualTo(orders(9).get(0));
-        assertThatThrownBy(() -> opened.slice(0, 1)).hasMessageContaining("tenant 1 has no storage key");
+
+        EntryMessages cached = logged(entry).cached(1);
+        assertThat(cached.slice(9, 1)).isEqualTo(orders(9).get(0));
+        assertThatThrownBy(() -> cached.slice(0, 1)).hasMessageContaining("tenant 1 has no storage key");
     }
 
     @Test

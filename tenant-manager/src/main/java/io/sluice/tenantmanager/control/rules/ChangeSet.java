@@ -258,7 +258,8 @@ public final class ChangeSet {
             state.removeTenant(removed.name());
         }
         if ((tenant != null && tenant.limits().compresses())
-                || (plan != null && plan.limits().compresses())) {
+                || (plan != null && plan.limits().compresses())
+                || imports.stream().anyMatch(staged -> staged.tenant().limits().compresses())) {
             state.recordUseOfCompression();
         }
         if (tenant != null) {

@@ -29,7 +29,7 @@ public record CompressionCheck(ControlService control, ZstdList nodes) {
                         "compression needs zstd's native library on every node, but " + problem)));
     }
 
-    private static boolean switchesOn(ControlCommand command) {
+    private boolean switchesOn(ControlCommand command) {
         if (command instanceof ControlCommand.PutTenant put) {
             return put.limits().compression() == CompressionChoice.ZSTD;
         } else if (command instanceof ControlCommand.PutPlan put) {
@@ -38,6 +38,7 @@ public record CompressionCheck(ControlService control, ZstdList nodes) {
             return begin.tenant().limits().compresses();
         }
         return command instanceof ImportStep.FinishImport finish
-                && finish.plan().limits().compresses();
+                && finish.plan().limits().compresses()
+                && control.state().plan(finish.plan().name()) == null;
     }
 }

@@ -17,6 +17,8 @@ import java.util.function.Function;
  * @param before the value that the adapter uses, which is the default for a missing or invalid label
  */
 record LabelChange(HarmRule rule, Object before, Object after) {
+    private static final String COMPRESSION_TYPE = "kafka.compression.type";
+
     /** The default {@code batch.size} of Kafka's Java producer. Kafka's size limit applies to whole batches. */
     private static final long KAFKA_BATCH_BYTES = 16_384;
 
@@ -39,6 +41,7 @@ record LabelChange(HarmRule rule, Object before, Object after) {
             Map.entry("kafka.message.timestamp.difference.max.ms", number(0, Long.MAX_VALUE, Long.MAX_VALUE)),
             Map.entry("kafka.message.timestamp.type", text -> text.equals("LogAppendTime") ? text : "CreateTime"),
             Map.entry("kafka.cleanup.policy", text -> text.isEmpty() ? "delete" : text),
+            Map.entry(COMPRESSION_TYPE, text -> text.equals("zstd")),
             Map.entry("kafka.auto.create.topics.enable", LabelChange::isNotFalse),
             Map.entry("kafka.group.consumer.session.timeout.ms", number(6_000, 1_800_000, 45_000)),
             Map.entry("kafka.group.consumer.heartbeat.interval.ms", number(100, 15_000, 5_000)),
@@ -57,6 +60,11 @@ record LabelChange(HarmRule rule, Object before, Object after) {
 
     private static boolean isNotFalse(String text) {
         return !text.equalsIgnoreCase("false");
+    }
+
+    /** Returns whether the topic's fetches are compressed if its tenant has compression. */
+    static boolean asksForZstd(Map<String, String> labels) {
+        return labels.getOrDefault(COMPRESSION_TYPE, "").strip().equals("zstd");
     }
 
     static List<LabelChange> between(Map<String, String> before, Map<String, String> after) {

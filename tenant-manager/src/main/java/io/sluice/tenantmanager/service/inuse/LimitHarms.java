@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.api.LimitScopes;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.identity.Key;
 import io.sluice.tenantmanager.control.limits.Amount;
+import io.sluice.tenantmanager.control.limits.CompressionChoice;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
@@ -141,7 +142,27 @@ record LimitHarms(
                     rejecting(samples.peak(tenant.name())));
             searches.add(new Searches.Search(() -> Future.succeededFuture(found), () -> found));
         }
+        if (plan.with(own).compresses()
+                && !control.state().effectiveLimits(tenant).compresses()) {
+            List<UseFinding> found = naming.findings(
+                    List.of(CompressionChoice.FIELD),
+                    "compression from none to zstd",
+                    HarmTable.of(Scope.TENANT, CompressionChoice.FIELD),
+                    compressing(tenant));
+            searches.add(new Searches.Search(() -> Future.succeededFuture(found), () -> found));
+        }
         return searches;
+    }
+
+    private static Judgement compressing(TenantRecord tenant) {
+        return tenant.homeGroups().values().stream()
+                .flatMap(group -> group.queues().values().stream()
+                        .filter(queue -> LabelChange.asksForZstd(queue.labels()))
+                        .map(queue -> group.name() + "/" + queue.name()))
+                .findFirst()
+                .map(topic -> Judgement.warning("topics with compression.type=zstd, such as " + topic
+                        + ", are then fetched with zstd, and a Kafka consumer without that codec fails"))
+                .orElse(Judgement.HARMLESS);
     }
 
     /** All tenants of a plan share an item, so that one request can allow a change for hundreds of them. */

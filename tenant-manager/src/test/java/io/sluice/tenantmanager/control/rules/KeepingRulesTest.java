@@ -22,6 +22,9 @@ import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
+import io.sluice.tenantmanager.control.limits.CompressionChoice;
+import io.sluice.tenantmanager.control.limits.LimitPatch;
+import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.placement.ShardTask.Kind;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -358,6 +361,15 @@ class KeepingRulesTest {
     }
 
     /** Else a replica that replays such an entry would differ from one that has it in its snapshot. */
+    @Test
+    void anImportWithCompressionUsesItFromItsBeginning() throws IOException {
+        LimitSettings zstd = LimitSettings.NONE.patched(LimitPatch.NOTHING.withCompression(CompressionChoice.ZSTD));
+        assertThat(state.hasUsedCompression()).isFalse();
+        TenantRecord exported = tenant().withSettings("", tenant().plan(), zstd, 1, 0);
+        apply(new ImportStep.BeginImport("twin", exported, "n1", 2));
+        assertThat(state.hasUsedCompression()).isTrue();
+    }
+
     @Test
     void anImportThatWasLoggedWithoutLastingIdsGetsNone() throws IOException {
         apply(Commands.tenant(
