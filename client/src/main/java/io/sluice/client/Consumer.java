@@ -270,7 +270,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns a receipt of {@link Settlements}, after asking the server not to delay the acks that it waits for. */
     CompletableFuture<Void> hurried(CompletableFuture<Void> receipt) {
-        if (!receipt.isDone()) {
+        if (settlements.awaitsOnlySentAcks()) {
             session.onLoop(channel::settle);
         }
         return receipt;

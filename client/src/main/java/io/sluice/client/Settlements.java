@@ -126,6 +126,11 @@ final class Settlements {
         return receipt;
     }
 
+    /** Returns whether the application waits, and no drain is due that would tell the server. */
+    synchronized boolean awaitsOnlySentAcks() {
+        return awaited && acks.isEmpty() && nacks.isEmpty();
+    }
+
     /** Returns whether the server must be told not to delay the drained acks. Call it after {@link #drain}. */
     synchronized boolean takeAwaited() {
         boolean due = awaited;

@@ -93,6 +93,8 @@ final class SingleMessagesBench implements Callable<Integer> {
 
     private final Map<Side, Integer> highestRates = new HashMap<>();
 
+    private final List<String> overloads = new ArrayList<>();
+
     private record Side(String name, TenantBroker broker, TenantLoad load) {}
 
     /** Starts a broker with its clients. */
@@ -119,6 +121,7 @@ final class SingleMessagesBench implements Callable<Integer> {
         Report.print(
                 medians,
                 Bed.title(nodeCount) + tenantCount + " tenants; each message arrived once and in order.\n"
+                        + overloads.stream().map(line -> line + "\n").collect(Collectors.joining())
                         + sides.stream()
                                 .map(side -> "- " + side.name + ": " + side.broker.terms())
                                 .collect(Collectors.joining("\n")));
@@ -211,11 +214,12 @@ final class SingleMessagesBench implements Callable<Integer> {
     /** One stall of the machine can spoil a trial, so a rate gets a second one unless it is far too high. */
     private boolean passes(Side side, int rate) throws Exception {
         TenantLoad.Result first = trial("", side, rate, options.seconds());
-        if (!first.keptUp() || first.p50Ns() >= MAX_P99_NS / 2) {
-            return first.keptUp() && first.p99Ns() < MAX_P99_NS;
-        }
-        return first.p99Ns() < MAX_P99_NS
-                || trial("again, ", side, rate, options.seconds()).p99Ns() < MAX_P99_NS;
+        boolean isClose = first.keptUp() && first.p50Ns() < MAX_P99_NS / 2;
+        return meetsLimit(first) || isClose && meetsLimit(trial("again, ", side, rate, options.seconds()));
+    }
+
+    private static boolean meetsLimit(TenantLoad.Result result) {
+        return result.keptUp() && result.p99Ns() < MAX_P99_NS;
     }
 
     private static TenantLoad.Result trial(String phase, Side side, int rate, int seconds) throws Exception {
@@ -240,24 +244,36 @@ final class SingleMessagesBench implements Callable<Integer> {
         add(at + "p50", of(results, TenantLoad.Result::p50Ns), Medians::millis);
         add(at + "p99", of(results, TenantLoad.Result::p99Ns), Medians::millis);
         add(at + "server CPU a message", of(results, TenantLoad.Result::serverNs), Medians::micros);
+        add(at + "server's JIT compilers beside that", of(results, TenantLoad.Result::compilerPart), Medians::percent);
         add(at + "clients' CPU a message", of(results, TenantLoad.Result::clientNs), Medians::micros);
         add(at + "server's wake-ups a message", of(results, TenantLoad.Result::wakeUps), Medians::plain);
+        for (Side side : sides) {
+            if (!Objects.requireNonNull(results.get(side)).keptUp()) {
+                overloads.add(
+                        side.name + " could not sustain " + Medians.rate(rate) + ", so that trial has no figures.");
+            }
+        }
         results.forEach((side, result) -> result.counts()
                 .forEach((name, count) -> medians.add(at + name + " a message: " + side.name, count, Medians::plain)));
     }
 
     private static ToDoubleFunction<Side> of(
             Map<Side, TenantLoad.Result> results, ToDoubleFunction<TenantLoad.Result> figure) {
-        return side -> figure.applyAsDouble(Objects.requireNonNull(results.get(side)));
+        return side -> {
+            TenantLoad.Result result = Objects.requireNonNull(results.get(side));
+            return result.keptUp() ? figure.applyAsDouble(result) : Double.NaN;
+        };
     }
 
-    /** Adds each side's figure, and Sluice's ratio to each other side that has a figure above 0. */
+    /** Adds each side's figure, and Sluice's ratio to each other side whose figure is above 0. NaN is no figure. */
     private void add(String name, ToDoubleFunction<Side> figure, DoubleFunction<String> format) {
         for (int i = 0; i < sides.size(); i++) {
             double value = figure.applyAsDouble(sides.get(i));
-            medians.add(name + ": " + sides.get(i).name, value, format);
-            if (i > 0 && value > 0) {
-                double ratio = figure.applyAsDouble(sides.get(0)) / value;
+            if (!Double.isNaN(value)) {
+                medians.add(name + ": " + sides.get(i).name, value, format);
+            }
+            double ratio = figure.applyAsDouble(sides.get(0)) / value;
+            if (i > 0 && Double.isFinite(ratio)) {
                 medians.add(name + ": Sluice ÷ " + sides.get(i).name, ratio, Medians::plain);
             }
         }
@@ -273,6 +289,9 @@ final class SingleMessagesBench implements Callable<Integer> {
         for (int end : PERIOD_ENDS) {
             String period = "seconds " + begin + " to " + end + " after a restart, ";
             TenantLoad.Result result = trial(period, side, rate, end - begin);
+            if (!result.keptUp()) {
+                overloads.add(period + side.name + " fell a second behind, so the later periods began early.");
+            }
             medians.add(period + "p50: " + side.name, result.p50Ns(), Medians::millis);
             medians.add(period + "p99: " + side.name, result.p99Ns(), Medians::millis);
             medians.add(period + "server CPU a message: " + side.name, result.serverNs(), Medians::micros);

@@ -38,7 +38,9 @@ final class AckDelay {
     private final Runnable flush;
     private final Runnable expire = this::expire;
     private long lastAckNs;
-    private long lastLargeTag;
+    /** The acks of messages up to this tag are not delayed. */
+    private long lastPromptTag;
+
     private long delayedCount;
     private boolean timed;
 
@@ -51,9 +53,11 @@ final class AckDelay {
         this.lastAckNs = scope.loop.timers().nowNs() - PAUSE_NS;
     }
 
+    /** A redelivered message may be a suspect, after which the consumer gets nothing until the ack is applied. */
     void onDelivered(Delivered run) {
-        if (run.messages().remaining() > (long) MAX_MESSAGE_BYTES * run.count()) {
-            lastLargeTag = Math.max(lastLargeTag, run.firstTag() + run.count() - 1);
+        long maxBytes = (long) MAX_MESSAGE_BYTES * Math.min(run.count(), MAX_DELAYED_COUNT);
+        if (run.messages().remaining() > maxBytes || run.deliveryCount() > 1) {
+            lastPromptTag = Math.max(lastPromptTag, run.firstTag() + run.count() - 1);
         }
     }
 
@@ -71,7 +75,7 @@ final class AckDelay {
         boolean follows = nowNs - lastAckNs < PAUSE_NS;
         lastAckNs = nowNs;
         boolean delays = follows
-                && firstTag > lastLargeTag
+                && firstTag > lastPromptTag
                 && delayedCount + count <= MAX_DELAYED_COUNT
                 && commands.mayWait(2 * unappliedCount)
                 && (isActive() || queueAllows());

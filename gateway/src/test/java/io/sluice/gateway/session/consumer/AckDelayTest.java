@@ -137,6 +137,15 @@ final class AckDelayTest {
         assertThat(settled(consumer)).containsExactly(1L, 2L, 3L);
     }
 
+    @Test
+    void acksOfRedeliveredMessagesDoNotWait() {
+        PartitionClient consumer = consumer(Map.of("redeliveryDelayMs", 0L), DELAYING, 100, bodies(3, 1));
+        consumer.read();
+        consumer.send(new Nack(consumer.handle, Nack.Outcome.REQUEUE, 0, Ranges.of(1, 3)));
+        assertThat(consumer.drain()).hasSize(3);
+        assertThat(settled(consumer)).containsExactly(1L, 2L, 3L, 4L);
+    }
+
     static Stream<Map<String, Object>> queuesThatWaitForAcks() {
         return Stream.of(
                 Map.of("orderByKey", true),
