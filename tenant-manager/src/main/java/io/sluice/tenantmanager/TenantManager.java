@@ -124,8 +124,13 @@ public final class TenantManager implements AutoCloseable {
                 new Samples(parts.vertx(), parts.meters(), parts.cluster(), admission::waitedForGrid, heap::warning);
         ZstdList zstd = new ZstdList(lists);
         zstd.serve(parts.vertx(), parts.cluster().self(), parts.shards());
-        this.changes =
-                new ChangeRequests(parts.vertx(), control, parts.shards(), admission::usage, keyUse, samples, zstd);
+        this.changes = new ChangeRequests(
+                parts.vertx(),
+                control,
+                parts.shards(),
+                admission::usage,
+                new ChangeRequests.NodeQueries(keyUse, zstd),
+                samples);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);
         this.connections = new ConnectionList(lists, parts.cluster().self());

@@ -66,15 +66,17 @@ public final class ChangeRequests {
     private final ShardChanges shardChanges;
     private final AuditWriter notes;
 
+    /** The questions that the checks ask all nodes. */
+    public record NodeQueries(KeyUseList keys, ZstdList zstd) {}
+
     /** @param usage returns the use of the tenant with that id, as last reported */
     public ChangeRequests(
             Vertx vertx,
             ControlService control,
             DataShards shards,
             LongFunction<Usage> usage,
-            KeyUseList keys,
-            Samples samples,
-            ZstdList zstd) {
+            NodeQueries nodes,
+            Samples samples) {
         this.control = control;
         this.routes = new PolicyRouteCheck(control, shards);
         this.filters = new DeclaredFilterCheck(control, shards);
@@ -82,9 +84,9 @@ public final class ChangeRequests {
         this.returns =
                 new UndeleteCheck(vertx, control, shards, id -> usage.apply(id).storageBytes());
         this.transactions = new TransactionCheck(control, shards);
-        this.compression = new CompressionCheck(control, zstd);
+        this.compression = new CompressionCheck(control, nodes.zstd);
         this.consequences = new Consequences(control, shards);
-        this.removals = new Removals(new ShardUseSearch(control, shards), keys, samples, usage);
+        this.removals = new Removals(new ShardUseSearch(control, shards), nodes.keys, samples, usage);
         this.shardChanges = new ShardChanges(control.state(), shards, consequences, removals, control.definitions());
         this.notes = new AuditWriter((note, by) -> control.propose(note, by.auditName(), by.from()));
     }

@@ -360,7 +360,6 @@ class KeepingRulesTest {
         assertThat(DefinedStreams.of(state)).containsExactly(stream);
     }
 
-    /** Else a replica that replays such an entry would differ from one that has it in its snapshot. */
     @Test
     void anImportWithCompressionUsesItFromItsBeginning() throws IOException {
         LimitSettings zstd = LimitSettings.NONE.patched(LimitPatch.NOTHING.withCompression(CompressionChoice.ZSTD));
@@ -370,6 +369,7 @@ class KeepingRulesTest {
         assertThat(state.hasUsedCompression()).isTrue();
     }
 
+    /** Else a replica that replays such an entry would differ from one that has it in its snapshot. */
     @Test
     void anImportThatWasLoggedWithoutLastingIdsGetsNone() throws IOException {
         apply(Commands.tenant(
