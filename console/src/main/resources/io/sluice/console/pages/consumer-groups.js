@@ -188,7 +188,7 @@ export function groupChoice(page, names, group) {
   });
   return names.length > 1 ? html`<form class="row" @submit=${show}>
       <label>Queue group <select name="group">
-        ${names.map((name) => html`<option ?selected=${name === group}>${name}</option>`)}</select></label>
+        ${names.map((name) => html`<option .selected=${name === group}>${name}</option>`)}</select></label>
       <button>Show</button>
     </form>` : nothing;
 }

@@ -51,7 +51,7 @@ function planAndWeight(tenant, plan, weight) {
   return ui.loaded(use("plans?limit=1000"), ({ plans }) => html`<h2>Plan and weight</h2>
     <form class="row" @submit=${submit}>
       <label>Plan <select name="plan">
-        ${plans.map((one) => html`<option ?selected=${one.plan === plan}>${one.plan}</option>`)}</select></label>
+        ${plans.map((one) => html`<option .selected=${one.plan === plan}>${one.plan}</option>`)}</select></label>
       <label>Weight <input name="weight" type="number" min="1" max="100" value=${weight} required></label>
       <button ?disabled=${ui.busy("plan and weight")}>Change</button>
     </form>${ui.trouble("plan and weight")}
@@ -70,7 +70,7 @@ function compression({ tenant, plan, compression: own = "", effectiveCompression
     ${changesAll()
       ? html`<form class="row" @submit=${submit}>
           <label>Compression <select name="compression">${choices.map(([value, text]) =>
-            html`<option value=${value} ?selected=${value === own}>${text}</option>`)}</select></label>
+            html`<option value=${value} .selected=${value === own}>${text}</option>`)}</select></label>
           <button ?disabled=${ui.busy("compression")}>Set compression</button>
         </form>${ui.trouble("compression")}`
       : nothing}`;

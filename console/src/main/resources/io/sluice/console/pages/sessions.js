@@ -34,7 +34,7 @@ export function sessions({ tenant, groups }, query) {
   });
   return html`<form class="row" @submit=${show}>
       <label>Queue group <select name="group">
-        ${names.map((name) => html`<option ?selected=${name === group}>${name}</option>`)}</select></label>
+        ${names.map((name) => html`<option .selected=${name === group}>${name}</option>`)}</select></label>
       <label>Client id
         <input name="clientId" value=${query.get("clientId") ?? ""} placeholder="any" autocomplete="off"></label>
       <button>Show</button>
