@@ -32,6 +32,7 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         HIGHER("higher"),
         ON("on"),
         OFF("off"),
+        TO_ZSTD("to zstd"),
         REPLACED("removed or replaced"),
         ANY("any change");
 
@@ -51,6 +52,7 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
                         case HIGHER -> (Long) after > (Long) before;
                         case ON -> after.equals(true);
                         case OFF -> after.equals(false);
+                        case TO_ZSTD -> after.equals("zstd");
                         case REPLACED -> !before.equals("");
                         case ANY -> true;
                     };

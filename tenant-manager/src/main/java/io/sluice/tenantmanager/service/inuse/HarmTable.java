@@ -45,7 +45,7 @@ final class HarmTable {
                     rules(Scope.TENANT, "logins", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
                     rules(Scope.TENANT, "keys", Direction.REPLACED, Harm.REJECTS, Check.IN_USE),
                     rules(Scope.TENANT, "groups", Direction.REPLACED, Harm.DROPS, Check.IN_USE),
-                    rules(Scope.TENANT, "compression", Direction.ON, Harm.DELAYS, Check.WARNING),
+                    rules(Scope.TENANT, "compression", Direction.TO_ZSTD, Harm.DELAYS, Check.WARNING),
                     rules(Scope.TENANT, "displayName owner contact", Direction.NEVER, Harm.NONE, Check.NONE),
                     rules(
                             Scope.LIMIT,
@@ -154,7 +154,7 @@ final class HarmTable {
                             Direction.LOWER,
                             Harm.REJECTS,
                             Check.TIMESTAMPS),
-                    rules(Scope.LABEL, "kafka.compression.type", Direction.ON, Harm.DELAYS, Check.WARNING),
+                    rules(Scope.LABEL, "kafka.compression.type", Direction.TO_ZSTD, Harm.DELAYS, Check.WARNING),
                     rules(Scope.LABEL, "kafka.message.timestamp.type", Direction.ANY, Harm.TIMESTAMPS, Check.WARNING),
                     rules(
                             Scope.LABEL,

@@ -41,7 +41,7 @@ record LabelChange(HarmRule rule, Object before, Object after) {
             Map.entry("kafka.message.timestamp.difference.max.ms", number(0, Long.MAX_VALUE, Long.MAX_VALUE)),
             Map.entry("kafka.message.timestamp.type", text -> text.equals("LogAppendTime") ? text : "CreateTime"),
             Map.entry("kafka.cleanup.policy", text -> text.isEmpty() ? "delete" : text),
-            Map.entry(COMPRESSION_TYPE, text -> text.equals("zstd")),
+            Map.entry(COMPRESSION_TYPE, text -> text.equals("zstd") ? text : "producer"),
             Map.entry("kafka.auto.create.topics.enable", LabelChange::isNotFalse),
             Map.entry("kafka.group.consumer.session.timeout.ms", number(6_000, 1_800_000, 45_000)),
             Map.entry("kafka.group.consumer.heartbeat.interval.ms", number(100, 15_000, 5_000)),

@@ -113,7 +113,7 @@ class HarmTableTest {
         return switch (direction) {
             case LOWER, TIGHTER, HIGHER -> Long.class;
             case ON, OFF -> Boolean.class;
-            case REPLACED -> String.class;
+            case REPLACED, TO_ZSTD -> String.class;
             case NEVER, ANY -> Object.class;
         };
     }
