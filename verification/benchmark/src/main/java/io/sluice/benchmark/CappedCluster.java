@@ -7,7 +7,6 @@ import io.sluice.client.ConsumerOptions;
 import io.sluice.client.VertxSluice;
 import io.sluice.local.LocalCluster;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +46,7 @@ final class CappedCluster implements Scenario.Measurement {
     public void run(Options options, Warmup warmup, Medians medians) throws Exception {
         for (int run = 0; run < options.runs(); run++) {
             medians.beginRun();
-            Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
+            Vertx vertx = ClientLoop.start();
             try (Cluster cluster = start(options)) {
                 new Run(cluster, vertx, medians).measure(options.seconds(), warmup);
             } finally {

@@ -2,7 +2,6 @@ package io.sluice.benchmark;
 
 import io.sluice.client.PublisherOptions;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +45,7 @@ final class ClientLimitsBench implements Callable<Integer> {
     public Integer call() throws Exception {
         table.add("| nodes | limit, messages/s | clients | confirmed | of rate × time | refused | |");
         table.add("|---|---|---|---|---|---|---|");
-        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
+        Vertx vertx = ClientLoop.start();
         try {
             for (int size : sizes) {
                 try (Bed bed = Bed.start(options, size)) {

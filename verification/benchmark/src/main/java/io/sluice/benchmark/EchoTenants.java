@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
@@ -19,8 +18,7 @@ import java.util.List;
 /** {@link FsyncEcho} in its own JVM, and its clients. It shows the limit of the machine. */
 final class EchoTenants implements TenantBroker {
     private final Process process;
-    private final Vertx vertx =
-            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
+    private final Vertx vertx = ClientLoop.start();
     private final NetClient client = vertx.createNetClient();
     private final List<NetSocket> producers = new ArrayList<>();
 

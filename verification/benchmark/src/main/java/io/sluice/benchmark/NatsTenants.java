@@ -3,7 +3,6 @@ package io.sluice.benchmark;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,8 +26,7 @@ final class NatsTenants implements TenantBroker {
 
     private final NatsBroker broker;
     private final TenantLoad load;
-    private final Vertx vertx =
-            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
+    private final Vertx vertx = ClientLoop.start();
     private final NetClient client = vertx.createNetClient();
     private final List<NatsSocket> producers = new ArrayList<>();
 

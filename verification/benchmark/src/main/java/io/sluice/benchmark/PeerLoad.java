@@ -2,9 +2,6 @@ package io.sluice.benchmark;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +13,11 @@ final class PeerLoad {
     static final int LEAST_BYTES = 2 * Long.BYTES;
 
     private static final int WINDOW_BYTES = 32 << 20;
-    private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(2);
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final int sizeBytes;
     private final int perSecond;
     private final Histogram latency = new Histogram(3);
-    private final AtomicLong confirmedCount = new AtomicLong();
-    private final AtomicLong receivedCount = new AtomicLong();
-    private volatile @Nullable Exception failure;
-    private long sentCount;
+    private final OpenMessages open = new OpenMessages();
 
     /** CPU times are those of one message, without JIT compilers. Only a steady load has a latency. */
     record Result(double perSecond, double serverNs, double clientNs, double p50Ns, double p99Ns) {}
@@ -44,7 +36,7 @@ final class PeerLoad {
         try (Contender.Clients clients = contender.connect(this)) {
             // Some clients connect only for their first message, which does not count.
             send(clients, System.nanoTime());
-            await(0);
+            open.awaitAtMost(0);
             latency.reset();
             int window = Math.min(contender.windowCount(), WINDOW_BYTES / sizeBytes);
             CpuWatch server = CpuWatch.startWithChildren(contender.processes());
@@ -52,10 +44,10 @@ final class PeerLoad {
             long startNs = System.nanoTime();
             long count = 0;
             for (long dueNs = startNs; dueNs - startNs < durationNs; dueNs = awaitDue(startNs, ++count)) {
-                await(window - 1);
+                open.awaitAtMost(window - 1);
                 send(clients, dueNs);
             }
-            await(0);
+            open.awaitAtMost(0);
             double rate = count * 1e9 / (System.nanoTime() - startNs);
             double clientEachNs = client.spent().workNs() / count;
             return new Result(
@@ -67,34 +59,12 @@ final class PeerLoad {
         }
     }
 
-    /** A message that is late keeps its intended time. */
     private long awaitDue(long startNs, long number) {
-        if (!isSteady()) {
-            return System.nanoTime();
-        }
-        long dueNs = startNs + TimeUnit.SECONDS.toNanos(number) / perSecond;
-        for (long waitNs = dueNs - System.nanoTime(); waitNs > 0; waitNs = dueNs - System.nanoTime()) {
-            LockSupport.parkNanos(waitNs);
-        }
-        return dueNs;
+        return isSteady() ? OpenMessages.awaitDue(startNs, number, perSecond) : System.nanoTime();
     }
 
     private void send(Contender.Clients clients, long dueNs) throws Exception {
-        clients.send(Numbered.body(sizeBytes, sentCount++, dueNs));
-    }
-
-    private void await(int mostOpen) {
-        for (long waitedNs = 0;
-                failure != null || sentCount - Math.min(confirmedCount.get(), receivedCount.get()) > mostOpen;
-                waitedNs += POLL_NS) {
-            if (failure != null || waitedNs > PATIENCE_NS) {
-                throw new IllegalStateException(
-                        "of " + sentCount + " messages, " + confirmedCount + " were confirmed and " + receivedCount
-                                + " arrived",
-                        failure);
-            }
-            LockSupport.parkNanos(POLL_NS);
-        }
+        clients.send(Numbered.body(sizeBytes, open.sending(), dueNs));
     }
 
     static long cpuNs(ProcessHandle process) {
@@ -103,27 +73,21 @@ final class PeerLoad {
 
     /** @param refusal null for a confirm */
     void answered(@Nullable Exception refusal) {
-        if (refusal == null) {
-            confirmedCount.incrementAndGet();
-        } else {
-            failed(refusal);
-        }
+        open.answered(refusal);
     }
 
     void received(ByteBuffer body) {
-        long expected = receivedCount.get();
+        long expected = open.receivedCount();
         if (Numbered.number(body) != expected || body.remaining() != sizeBytes) {
             failed(new IllegalStateException("message " + Numbered.number(body) + " with " + body.remaining()
                     + " bytes came in place of message " + expected));
         } else if (isSteady()) {
             latency.recordValue(System.nanoTime() - Numbered.intendedNs(body));
         }
-        receivedCount.lazySet(expected + 1);
+        open.received();
     }
 
-    synchronized void failed(Exception cause) {
-        if (failure == null) {
-            failure = cause;
-        }
+    void failed(Exception cause) {
+        open.failed(cause);
     }
 }

@@ -7,7 +7,6 @@ import io.sluice.local.FreePorts;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -150,7 +149,7 @@ final class Server implements Bed {
     /** Closed with this server. */
     synchronized Vertx sharedVertx() {
         if (shared == null) {
-            shared = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
+            shared = ClientLoop.start();
         }
         return shared;
     }

@@ -10,7 +10,6 @@ import io.sluice.client.VertxSluice;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ final class SluiceTenants implements TenantBroker {
     }
 
     private void connectAll() {
-        Vertx shared = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true));
+        Vertx shared = ClientLoop.start();
         vertx = shared;
         for (int i = 0; i < keys.size(); i++) {
             int tenant = i;

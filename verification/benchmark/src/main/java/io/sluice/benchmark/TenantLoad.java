@@ -3,10 +3,7 @@ package io.sluice.benchmark;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class TenantLoad {
     static final int SIZE_BYTES = 256;
 
-    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
     private final long[] sentCounts;
     private final AtomicLongArray receivedCounts;
-    private final AtomicLong confirmedCount = new AtomicLong();
-    private final AtomicLong receivedCount = new AtomicLong();
+    private final OpenMessages open = new OpenMessages();
     private final Recorder latency = new Recorder(3);
-    private volatile @Nullable Exception failure;
-    private long sentCount;
 
     /**
      * The result of one run. CPU times, wake-ups and counts are those of one message.
@@ -65,15 +56,12 @@ final class TenantLoad {
         long startNs = System.nanoTime();
         long plannedCount = (long) perSecond * seconds;
         long count = 0;
-        while (count < plannedCount && openCount() <= perSecond && failure == null) {
-            long dueNs = startNs + TimeUnit.SECONDS.toNanos(count++) / perSecond;
-            for (long waitNs = dueNs - System.nanoTime(); waitNs > 0; waitNs = dueNs - System.nanoTime()) {
-                LockSupport.parkNanos(waitNs);
-            }
-            int tenant = (int) (sentCount++ % sentCounts.length);
+        while (count < plannedCount && open.count() <= perSecond && !open.hasFailed()) {
+            long dueNs = OpenMessages.awaitDue(startNs, count++, perSecond);
+            int tenant = (int) (open.sending() % sentCounts.length);
             broker.send(tenant, Numbered.body(SIZE_BYTES, sentCounts[tenant]++, dueNs));
         }
-        awaitAll();
+        open.awaitAtMost(0);
         double clientNs = clients.spent().workNs();
         CpuWatch.Spent spent = server.spent();
         Histogram latencies = latency.getIntervalHistogram();
@@ -91,10 +79,10 @@ final class TenantLoad {
     /** As {@link #run}, and the result has the broker's own counts. Reading those disturbs a cold node. */
     Result runCounted(TenantBroker broker, int perSecond, int seconds) throws Exception {
         Map<String, Double> before = broker.counts();
-        long sentBefore = sentCount;
+        long sentBefore = open.sentCount();
         Result plain = run(broker, perSecond, seconds);
         Map<String, Double> counts = new LinkedHashMap<>(broker.counts());
-        counts.replaceAll((name, total) -> (total - before.getOrDefault(name, 0.0)) / (sentCount - sentBefore));
+        counts.replaceAll((name, total) -> (total - before.getOrDefault(name, 0.0)) / (open.sentCount() - sentBefore));
         return new Result(
                 plain.keptUp,
                 plain.p50Ns,
@@ -106,30 +94,9 @@ final class TenantLoad {
                 counts);
     }
 
-    private long openCount() {
-        return sentCount - Math.min(confirmedCount.get(), receivedCount.get());
-    }
-
-    private void awaitAll() {
-        long startNs = System.nanoTime();
-        while (failure != null || openCount() > 0) {
-            if (failure != null || System.nanoTime() - startNs > TIMEOUT_NS) {
-                throw new IllegalStateException(
-                        "of " + sentCount + " messages, " + confirmedCount + " were confirmed and " + receivedCount
-                                + " arrived",
-                        failure);
-            }
-            LockSupport.parkNanos(POLL_NS);
-        }
-    }
-
     /** @param rejection null for a confirm */
     void answered(@Nullable Exception rejection) {
-        if (rejection == null) {
-            confirmedCount.incrementAndGet();
-        } else {
-            failed(rejection);
-        }
+        open.answered(rejection);
     }
 
     void received(int tenant, ByteBuffer body) {
@@ -139,12 +106,10 @@ final class TenantLoad {
                     + body.remaining() + " bytes in place of message " + expected));
         }
         latency.recordValue(System.nanoTime() - Numbered.intendedNs(body));
-        receivedCount.incrementAndGet();
+        open.received();
     }
 
-    synchronized void failed(Exception cause) {
-        if (failure == null) {
-            failure = cause;
-        }
+    void failed(Exception cause) {
+        open.failed(cause);
     }
 }
