@@ -198,12 +198,30 @@ final class FlowTest {
         assertThat(creditAfterAFlood("acme", 2_000_000)).isBetween(maxBytes / 2L, (long) maxBytes);
     }
 
+    @Test
+    void aFloodThatPausesKeepsItsLimitOfCreditForFiveSeconds() {
+        int maxBytes = 32 << 10;
+        for (int shard = 0; shard < 2; shard++) {
+            harness.shards.announce(new ShardEvent.SharingChanged(shard, new Sharing(false, 0, maxBytes)));
+        }
+        Client client = harness.connected("acme");
+        int handle = client.openProducer("p");
+        creditAfterAFlood(client, handle, 0, 2_000_000);
+        harness.time.pass(3_000);
+        assertThat(creditAfterAFlood(client, handle, 1, 0)).isLessThanOrEqualTo(maxBytes);
+        harness.time.pass(3_000);
+        assertThat(creditAfterAFlood(client, handle, 2, 0)).isGreaterThan(maxBytes);
+    }
+
     /** Returns the unused credit of a new producer that has published three times its first credit. */
     private long creditAfterAFlood(String tenant, int usageBytesEach) {
         Client client = harness.connected(tenant);
-        int handle = client.openProducer("p");
-        int count = 200;
-        for (int sequence = 1; sequence <= count; sequence++) {
+        return creditAfterAFlood(client, client.openProducer("p"), 0, usageBytesEach);
+    }
+
+    private long creditAfterAFlood(Client client, int handle, int earlierFloods, int usageBytesEach) {
+        int count = 200 * (earlierFloods + 1);
+        for (int sequence = 200 * earlierFloods + 1; sequence <= count; sequence++) {
             harness.loop.backlog().share(client.link.memory).served(0, usageBytesEach);
             client.send(TestClient.publish(handle, sequence, "created", KILOBYTE));
         }

@@ -39,7 +39,7 @@ public final class Harness {
     public static final long ACME_CREATED = 10 * ACME + FakeTenants.CREATED;
 
     public final ManualLoop time = new ManualLoop();
-    public final FakeShards shards = new FakeShards(() -> time);
+    public final FakeShards shards = new FakeShards(() -> time).withClock(time::nowNs);
     public final FakeTenants tenants = new FakeTenants().add(ACME, "acme").add(BETA, "beta");
     final GatewaySettings settings;
     final GatewayMeters meters = new GatewayMeters(new NoMeters());

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +66,8 @@ public final class FakeShards implements ShardRouter {
     private int asksToDrop;
     private int asks;
     private final Map<CommandType, Integer> seen = new EnumMap<>(CommandType.class);
-    private final Contention contention = new Contention(System::nanoTime);
     private final Set<Long> awayGroups = new HashSet<>();
+    private Contention contention = new Contention(System::nanoTime);
     private boolean holding;
     private @Nullable CommandType overLimit;
 
@@ -101,6 +102,12 @@ public final class FakeShards implements ShardRouter {
     @Override
     public Contention contention() {
         return contention;
+    }
+
+    /** Lets the usage of tenants fade by this clock. Call it before a loop is created. */
+    public FakeShards withClock(LongSupplier nowNs) {
+        contention = new Contention(nowNs);
+        return this;
     }
 
     /** The next {@code count} commands of a type are lost: answered UNAVAILABLE and not applied. */
