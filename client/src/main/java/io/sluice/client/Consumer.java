@@ -268,8 +268,9 @@ public final class Consumer implements AutoCloseable {
         return receipt;
     }
 
-    /** Returns a receipt of {@link Settlements}, after asking the server not to delay the acks that it waits for. */
-    CompletableFuture<Void> hurried(CompletableFuture<Void> receipt) {
+    /** As {@link Settlements#applied(long)}, and asks the server not to delay the acks that the receipt waits for. */
+    CompletableFuture<Void> applied(long generation) {
+        CompletableFuture<Void> receipt = settlements.applied(generation);
         if (settlements.awaitsOnlySentAcks()) {
             session.onLoop(channel::settle);
         }

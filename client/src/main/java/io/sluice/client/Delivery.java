@@ -210,7 +210,7 @@ public final class Delivery {
 
     /** Done when the server has applied the decisions so far. */
     CompletableFuture<Void> applied() {
-        return consumer.hurried(consumer.settlements().applied(run.generation()));
+        return consumer.applied(run.generation());
     }
 
     /** Of the subscription that the tag belongs to. */

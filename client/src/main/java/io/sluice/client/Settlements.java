@@ -139,9 +139,8 @@ final class Settlements {
         return due;
     }
 
-    /** As {@link #applied(long)}, for the current subscription. */
-    synchronized CompletableFuture<Void> applied() {
-        return applied(generation);
+    long generation() {
+        return generation;
     }
 
     /** As {@link #ack}. */

@@ -203,7 +203,7 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private CompletableFuture<Void> drain(long waitMs) {
         Consumer consumer = flow.consumer();
         var settled = flow.stop()
-                .thenCompose(idle -> consumer.hurried(consumer.settlements().applied()));
+                .thenCompose(idle -> consumer.applied(consumer.settlements().generation()));
         return (waitMs == USUAL_WAIT
                         ? consumer.patience()
                                 .begin(SETTLE_WAIT_MS, WaitTimer.Awaited.HANDLER)

@@ -105,13 +105,14 @@ public final class ChargedOutflow implements Outflow {
     }
 
     private void await(long responseBytes, long bytes, Future<Void> done) {
-        long overhead = done.isComplete() ? 0 : WRITE_BYTES;
+        boolean isWritten = done.isComplete();
+        long overhead = isWritten ? 0 : WRITE_BYTES;
         long responseCost = responseBytes == 0 ? 0 : responseBytes + overhead;
         memory.add(overhead);
         waitingResponseBytes += responseCost;
         waitingBytes += bytes + overhead;
         // A failed write needs nothing here: the socket's close handler follows.
-        if (overhead == 0) {
+        if (isWritten) {
             taken(bytes - responseBytes, responseCost, bytes);
         } else {
             done.onComplete(result -> taken(bytes - responseBytes, responseCost, bytes + overhead));

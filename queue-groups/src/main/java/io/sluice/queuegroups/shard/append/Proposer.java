@@ -105,11 +105,13 @@ public final class Proposer {
     }
 
     /**
+     * @param sizeBytes as it is stored
+     * @param plainBytes before compression
      * @param sinceNs when it was appended
      * @param latencyNs from then to applied
      * @param busyNs for how long no further entry could be appended until this one completed
      */
-    public record Entry(int sizeBytes, long sinceNs, long latencyNs, long busyNs) {}
+    public record Entry(int sizeBytes, int plainBytes, long sinceNs, long latencyNs, long busyNs) {}
 
     public Proposer(
             Context context,
@@ -258,7 +260,7 @@ public final class Proposer {
 
     private void failWithoutKey(Pending pending) {
         Throwable failure = new SealedBodyException("the tenant has no storage key on this node yet; retry");
-        context.runOnContext(now -> listener.completed(List.of(pending), new Entry(0, 0, 0, 0), failure));
+        context.runOnContext(now -> listener.completed(List.of(pending), new Entry(0, 0, 0, 0, 0), failure));
     }
 
     private void append(Gathered gathered) {
@@ -268,12 +270,13 @@ public final class Proposer {
         long entryMs = clockMs.getAsLong();
         ByteBuffer entry = pack(commands, entryMs);
         int sizeBytes = entry.remaining();
+        int plainBytes = CompressedEntry.plainBytes(entry);
         long startNs = contention.nowNs();
         if (inFlightCount == 0) {
             disk.begin();
         }
         // By their size alone, hundreds of entries with a few slow commands each could be in flight.
-        int flightBytes = Math.max(CompressedEntry.plainBytes(entry), gathered.timeBytes);
+        int flightBytes = Math.max(plainBytes, gathered.timeBytes);
         countInFlight(1, flightBytes, startNs);
         throttle.appended(commands, gathered.heavyBytes);
         appended(entry).whenComplete((index, failure) -> {
@@ -285,7 +288,8 @@ public final class Proposer {
                 throttle.completed(failure == null ? index : 0, gathered.heavyBytes);
                 outages.endEntry(entryMs, clockMs.getAsLong(), failure == null, inFlightCount > 0);
                 worked(startNs - beganNs + endNs - applyBeganNs, disk.committed(endNs), gathered);
-                listener.completed(commands, new Entry(sizeBytes, startNs, endNs - startNs, busyNs), failure);
+                Entry completed = new Entry(sizeBytes, plainBytes, startNs, endNs - startNs, busyNs);
+                listener.completed(commands, completed, failure);
                 pump();
             });
         });

@@ -325,7 +325,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     public void completed(List<Pending> commands, Proposer.Entry entry, @Nullable Throwable failure) {
         if (failure == null) {
             meters.applied(entry, commands);
-            hashes.applied(Math.max(entry.sizeBytes(), plainBytes(commands)));
+            hashes.applied(entry.plainBytes());
             machine.takeApplyTimes(sample -> {
                 queue.charge(sample);
                 meters.timed(sample.tenantId(), sample.totalNs());
@@ -350,14 +350,6 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
             ticker.due(machine.nextDueMs());
             fanOuts.proposeIfDue();
         }
-    }
-
-    private static int plainBytes(List<Pending> commands) {
-        int bytes = 0;
-        for (Pending each : commands) {
-            bytes += each.command().sizeBytes();
-        }
-        return bytes;
     }
 
     private void tell(Pending pending, @Nullable Throwable failure) {
