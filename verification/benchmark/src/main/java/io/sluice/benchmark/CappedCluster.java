@@ -85,6 +85,7 @@ final class CappedCluster implements Scenario.Measurement {
             try (Pair light = Pair.at(cluster, leaders.light, LIGHT, key, LIGHT_BODY_BYTES)) {
                 warmup.run(length -> light.sender().steady(LIGHT_PER_SECOND, length * SECOND_NS));
                 measureFloods("floods", leaders, () -> measureLight(light, "beside the floods", seconds));
+                addLevels(leaders.floods);
                 floods.forEach(ClientFlood::close);
                 light.sender().steady(LIGHT_PER_SECOND, 2 * SECOND_NS);
                 measureLight(light, "alone", Math.max(1, seconds / 2));
@@ -170,6 +171,19 @@ final class CappedCluster implements Scenario.Measurement {
             medians.add(
                     name + ": share of a disk", logged * SECOND_NS / tookNs / DISK_BYTES_PER_SECOND, Medians::percent);
             medians.add(name + ": busy cores of all nodes", (cluster.cpuNs() - cpuBeforeNs) / tookNs, Medians::plain);
+        }
+
+        /** The levels show whether the floods' leader throttles them for the cores or for the disks. */
+        private void addLevels(int node) throws IOException {
+            String metrics = cluster.node(node).admin("GET", "/metrics", "");
+            medians.add(
+                    "contention level of the cores",
+                    Server.sum(metrics, "sluice_contention_level", ""),
+                    Medians::plain);
+            medians.add(
+                    "contention level of the disks",
+                    Server.sum(metrics, "sluice_shard_replica_contention_level", "shard=\"" + FLOOD_SHARD + '"'),
+                    Medians::plain);
         }
 
         private double loggedBytes(int node) throws IOException {
