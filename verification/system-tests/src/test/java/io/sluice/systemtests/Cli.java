@@ -1,5 +1,7 @@
 package io.sluice.systemtests;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sluice.cli.Main;
 import io.sluice.local.LocalNode;
 import io.vertx.core.json.JsonObject;
@@ -66,6 +68,14 @@ final class Cli {
         StringWriter err = new StringWriter();
         int exitCode = Main.execute(environment, new PrintWriter(out), new PrintWriter(err), arguments);
         return new Ended(exitCode, out.toString(), err.toString());
+    }
+
+    /** Applies a definition file with this text, checks the exit code, and returns all output. */
+    String apply(int exitCode, String text, String flags) throws Exception {
+        Path file = Files.writeString(errors.resolveSibling("shop.yaml"), text);
+        Ended ended = call("apply --confine -f " + file + " " + flags);
+        assertThat(ended.exitCode()).as(ended.out() + ended.err()).isEqualTo(exitCode);
+        return ended.out() + ended.err();
     }
 
     Process start(String shellLine) throws IOException {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A definition file, and the harmful and harmless edits of it that {@link SafeChangesIT} applies. */
+/** A definition file, and the harmful and harmless edits of it that {@link SafeChangeTableIT} applies. */
 final class SafeChangeTable {
     static final String FILE = """
             plan: gold
