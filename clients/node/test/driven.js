@@ -1,10 +1,11 @@
 // Runs publishers and workers that SameAsPlainIT of system-tests drives. DrivenClients there describes the lines.
+import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { connect } from "../sluice.js";
 
 const { SLUICE_TENANT: tenant, SLUICE_KEY: key } = process.env;
 const say = (...words) => process.stdout.write(`${words.join(" ")}\n`);
-const BLOCK_MS = 6_000;
+const POLL_MS = 50;
 const clients = new Map();
 /** For each worker with a message in hand, what takes the decision about it. */
 const waiting = new Map();
@@ -19,9 +20,11 @@ async function open(id, port) {
 async function handle(id, message) {
   const decision = new Promise((decide) => waiting.set(id, decide));
   say(id, "got", message.text, message.deliveryCount);
-  const action = await decision;
+  const { action, blocker } = await decision;
   if (action === "block") {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, BLOCK_MS);
+    while (existsSync(blocker)) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+    }
     message.ack();
   } else if (action !== "forget") {
     message[action]();
@@ -43,7 +46,7 @@ const commands = {
     await clients.get(id).publish(queue, body, { key: messageKey });
     say(id, "stored");
   },
-  decide: async (id, action) => waiting.get(id)(action),
+  decide: async (id, action, ...blocker) => waiting.get(id)({ action, blocker: blocker.join(" ") }),
   close: async (id) => clients.get(id)?.close({ timeoutMs: 0 }),
 };
 

@@ -9,7 +9,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parent.parent))
 import sluice
 
-BLOCK_S = 6
+POLL_S = 0.05
 clients = {}
 # For each worker with a message in hand, the future of the decision about it.
 waiting = {}
@@ -39,9 +39,10 @@ async def worker(name, port, queue, prefetch, *subscription):
     async def handle(message):
         waiting[name] = asyncio.get_running_loop().create_future()
         say(name, "got", message.text, message.delivery_count)
-        action = await waiting[name]
+        action, blocker = await waiting[name]
         if action == "block":
-            time.sleep(BLOCK_S)
+            while Path(blocker).exists():
+                time.sleep(POLL_S)
             message.ack()
         elif action != "forget":
             getattr(message, action)()
@@ -57,8 +58,8 @@ async def publish(name, queue, key, body):
     say(name, "stored")
 
 
-async def decide(name, action):
-    waiting.pop(name).set_result(action)
+async def decide(name, action, *blocker):
+    waiting.pop(name).set_result((action, " ".join(blocker)))
 
 
 async def close(name):

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * publisher PORT                                      answered by "ready"
  * worker PORT QUEUE PREFETCH [SUBSCRIPTION DURABLE]   answered by "ready"; each message by "got BODY DELIVERY_COUNT"
  * decide ack|nack|release|discard|forget              ends the handler; "forget" leaves its message unsettled
- * decide block                                        only in scripts: blocks the event loop for 6 s, and acks
+ * decide block FILE                                   in scripts, blocks the event loop while FILE exists, and acks
  * publish QUEUE KEY BODY                              in scripts, answered by "stored"
  * close
  * </pre>

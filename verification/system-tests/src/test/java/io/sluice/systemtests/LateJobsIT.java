@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,12 +128,24 @@ class LateJobsIT {
 
     @ParameterizedTest
     @EnumSource
-    void aJobThatBlocksTheEventLoopCostsOneRetry(Language language) throws Exception {
+    void aJobThatBlocksTheEventLoopCostsOneRetry(Language language, @TempDir Path dir) throws Exception {
         fill(language, TIMEOUT_MS);
         Worker worker = new Worker("worker", port);
         assertThat(worker.nextJob()).isZero();
-        worker.decide("block");
+        Path blocker = Files.createFile(dir.resolve("blocker"));
+        worker.decide("block " + blocker);
+        Eventually.holds(() -> unackedInGateway() == 0, () -> "the blocked worker keeps its jobs");
+        Files.delete(blocker);
         assertAllDoneBy(worker);
+    }
+
+    /** The queue's own figure falls earlier, before the gateway has told the worker that it has lost its jobs. */
+    private long unackedInGateway() {
+        JsonObject page = TestNode.admin(cluster.node(0), "GET", "/v1/tenants/" + tenant + "/connections", "");
+        return page.getJsonArray("connections").stream()
+                .flatMap(connection -> ((JsonObject) connection).getJsonArray("consumers").stream())
+                .mapToLong(consumer -> ((JsonObject) consumer).getLong("unacked"))
+                .sum();
     }
 
     @ParameterizedTest
