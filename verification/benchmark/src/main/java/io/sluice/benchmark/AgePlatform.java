@@ -108,10 +108,7 @@ final class AgePlatform implements AutoCloseable {
         Random random = new Random(first);
         for (long round = 0; !draining && !closed; round++) {
             for (int i = first; i < tenants.size(); i += step) {
-                long intendedNs = startNs + (long) ((round * tenants.size() + i) * 1e9 / shape.perSecond);
-                while (intendedNs - System.nanoTime() > 0) {
-                    LockSupport.parkNanos(intendedNs - System.nanoTime());
-                }
+                long intendedNs = DueTime.awaitMessage(startNs, round * tenants.size() + i, shape.perSecond);
                 tenants.get(i).publish(random, intendedNs);
             }
         }

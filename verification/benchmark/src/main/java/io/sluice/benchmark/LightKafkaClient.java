@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes 200 records a second to one partition, and times each from when it was due until it is read. Kafka's own tool
@@ -40,9 +39,7 @@ final class LightKafkaClient implements AutoCloseable {
             Method send = producer.getClass().getMethod("send", type);
             int count = 0;
             for (long dueNs = System.nanoTime(); !stopped; dueNs += INTERVAL_NS) {
-                while (System.nanoTime() - dueNs < 0) {
-                    LockSupport.parkNanos(dueNs - System.nanoTime());
-                }
+                DueTime.await(dueNs);
                 byte[] value = new byte[KafkaPerfTools.RECORD_BYTES];
                 ByteBuffer.wrap(value).putLong(dueNs);
                 Future<?> confirm = (Future<?>) send.invoke(producer, record.newInstance(topic, value));

@@ -19,15 +19,6 @@ final class OpenMessages {
     private volatile @Nullable Exception failure;
     private long sentCount;
 
-    /** Waits until a message of a steady load is due. Returns its intended time, which a late message keeps. */
-    static long awaitDue(long startNs, long number, int perSecond) {
-        long dueNs = startNs + TimeUnit.SECONDS.toNanos(number) / perSecond;
-        for (long waitNs = dueNs - System.nanoTime(); waitNs > 0; waitNs = dueNs - System.nanoTime()) {
-            LockSupport.parkNanos(waitNs);
-        }
-        return dueNs;
-    }
-
     /** Counts a message that is about to be sent, and returns its number. */
     long sending() {
         return sentCount++;

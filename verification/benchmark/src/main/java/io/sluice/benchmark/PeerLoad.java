@@ -60,7 +60,7 @@ final class PeerLoad {
     }
 
     private long awaitDue(long startNs, long number) {
-        return isSteady() ? OpenMessages.awaitDue(startNs, number, perSecond) : System.nanoTime();
+        return isSteady() ? DueTime.awaitMessage(startNs, number, perSecond) : System.nanoTime();
     }
 
     private void send(Contender.Clients clients, long dueNs) throws Exception {

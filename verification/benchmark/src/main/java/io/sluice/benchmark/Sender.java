@@ -7,7 +7,6 @@ import io.sluice.protocol.Message;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +65,7 @@ final class Sender {
         long startNs = System.nanoTime();
         long count = (long) (perSecond * durationNs / 1e9);
         for (long i = 0; i < count; i++) {
-            long intendedNs = startNs + (long) (i * 1e9 / perSecond);
-            for (long waitNs = intendedNs - System.nanoTime(); waitNs > 0; waitNs = intendedNs - System.nanoTime()) {
-                LockSupport.parkNanos(waitNs);
-            }
-            send(intendedNs);
+            send(DueTime.awaitMessage(startNs, i, perSecond));
         }
     }
 

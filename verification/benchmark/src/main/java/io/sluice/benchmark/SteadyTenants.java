@@ -3,7 +3,6 @@ package io.sluice.benchmark;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -80,10 +79,7 @@ record SteadyTenants(int tenants, double perSecond, boolean ownRuntimes) impleme
         long count = (long) (allPerSecond * seconds);
         long startNs = System.nanoTime();
         for (long i = 0; i < count; i++) {
-            long intendedNs = startNs + (long) (i * 1e9 / allPerSecond);
-            for (long waitNs = intendedNs - System.nanoTime(); waitNs > 0; waitNs = intendedNs - System.nanoTime()) {
-                LockSupport.parkNanos(waitNs);
-            }
+            long intendedNs = DueTime.awaitMessage(startNs, i, allPerSecond);
             pairs.get((int) (i % tenants)).sender().send(intendedNs);
         }
         for (Pair pair : pairs) {

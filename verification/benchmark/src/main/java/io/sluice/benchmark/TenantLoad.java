@@ -57,7 +57,7 @@ final class TenantLoad {
         long plannedCount = (long) perSecond * seconds;
         long count = 0;
         while (count < plannedCount && open.count() <= perSecond && !open.hasFailed()) {
-            long dueNs = OpenMessages.awaitDue(startNs, count++, perSecond);
+            long dueNs = DueTime.awaitMessage(startNs, count++, perSecond);
             int tenant = (int) (open.sending() % sentCounts.length);
             broker.send(tenant, Numbered.body(SIZE_BYTES, sentCounts[tenant]++, dueNs));
         }
