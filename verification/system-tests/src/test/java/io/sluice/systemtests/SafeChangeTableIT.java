@@ -47,6 +47,7 @@ class SafeChangeTableIT {
     private static Channel channel;
 
     @BeforeAll
+    @Timeout(180)
     static void start(@TempDir Path dir) throws Exception {
         shop = Tenant.make(sluice.cluster(), "shop");
         cli = new Cli(dir, node.local(), shop.name(), shop.key());
@@ -60,6 +61,7 @@ class SafeChangeTableIT {
     }
 
     @AfterAll
+    @Timeout(180)
     static void stop() throws Exception {
         connection.close();
         client.close();
