@@ -93,9 +93,11 @@ _MOST_REFUSALS = 7
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
 MAX_ACKS = 1_000
-# After UNREAD_S of work, a consumer lets the event loop run for CATCH_UP_S before it starts a message.
+# After UNREAD_S of work, a consumer lets the event loop run for CATCH_UP_S before it starts a message. On a busy machine
+# that time can pass in one turn of the loop, but a frame needs several turns to arrive. So it waits in steps.
 UNREAD_S = 0.5
 CATCH_UP_S = 0.005
+_CATCH_UP_STEP_COUNT = 10
 MAX_REPLIES = 10_000
 MAX_BODY_BYTES = 64 * 1024 * 1024
 MAX_WAIT_S = 60
@@ -2177,16 +2179,18 @@ class Consumer:
 
     def _catches_up(self) -> bool:
         """A handler may have blocked the event loop. Then acks and the server's notices go before the next one."""
+        if not self._catching_up and time.monotonic() - self._read_s > UNREAD_S:
+            self._catching_up = True
+            self._catch_up(_CATCH_UP_STEP_COUNT)
+        return self._catching_up
 
-        def caught_up() -> None:
+    def _catch_up(self, step_count: int) -> None:
+        if step_count > 0:
+            self._client._later(CATCH_UP_S / _CATCH_UP_STEP_COUNT, lambda: self._catch_up(step_count - 1))
+        else:
             self._catching_up = False
             self._read_s = time.monotonic()
             self._pump()
-
-        if not self._catching_up and time.monotonic() - self._read_s > UNREAD_S:
-            self._catching_up = True
-            self._client._later(0, lambda: self._client._later(CATCH_UP_S, caught_up))
-        return self._catching_up
 
     def _overdue(self, tag: int) -> None:
         """The queue's ``ackTimeoutMs`` has passed for that message. It fails only if the program has started it."""

@@ -6,6 +6,8 @@ import { connect } from "../sluice.js";
 const { SLUICE_TENANT: tenant, SLUICE_KEY: key } = process.env;
 const say = (...words) => process.stdout.write(`${words.join(" ")}\n`);
 const POLL_MS = 50;
+const SLOW_TURN_COUNT = 20;
+const blockBriefly = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
 const clients = new Map();
 /** For each worker with a message in hand, what takes the decision about it. */
 const waiting = new Map();
@@ -17,14 +19,23 @@ async function open(id, port) {
   return clients.get(id);
 }
 
+/** As on a busy machine, each of the next turns of the event loop takes long. */
+function slowDownTurns(count) {
+  blockBriefly();
+  if (count > 1) {
+    setImmediate(slowDownTurns, count - 1);
+  }
+}
+
 async function handle(id, message) {
   const decision = new Promise((decide) => waiting.set(id, decide));
   say(id, "got", message.text, message.deliveryCount);
   const { action, blocker } = await decision;
   if (action === "block") {
     while (existsSync(blocker)) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+      blockBriefly();
     }
+    slowDownTurns(SLOW_TURN_COUNT);
     message.ack();
   } else if (action !== "forget") {
     message[action]();

@@ -10,6 +10,7 @@ sys.path.insert(0, str(Path(__file__).parent.parent))
 import sluice
 
 POLL_S = 0.05
+SLOW_TURN_COUNT = 20
 clients = {}
 # For each worker with a message in hand, the future of the decision about it.
 waiting = {}
@@ -35,6 +36,13 @@ async def publisher(name, port):
     say(name, "ready")
 
 
+def slow_down_turns(count):
+    """As on a busy machine, each of the next turns of the event loop takes long."""
+    time.sleep(POLL_S)
+    if count > 1:
+        asyncio.get_running_loop().call_soon(slow_down_turns, count - 1)
+
+
 async def worker(name, port, queue, prefetch, *subscription):
     async def handle(message):
         waiting[name] = asyncio.get_running_loop().create_future()
@@ -43,6 +51,7 @@ async def worker(name, port, queue, prefetch, *subscription):
         if action == "block":
             while Path(blocker).exists():
                 time.sleep(POLL_S)
+            slow_down_turns(SLOW_TURN_COUNT)
             message.ack()
         elif action != "forget":
             getattr(message, action)()

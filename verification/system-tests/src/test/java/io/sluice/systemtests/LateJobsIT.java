@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -137,6 +138,9 @@ class LateJobsIT {
         Eventually.holds(() -> unackedInGateway() == 0, () -> "the blocked worker keeps its jobs");
         Files.delete(blocker);
         assertAllDoneBy(worker);
+        assertThat(worker.connectionCount)
+                .as("the ack timeout took the jobs, not a disconnect")
+                .hasValue(1);
     }
 
     /** The queue's own figure falls earlier, before the gateway has told the worker that it has lost its jobs. */
@@ -167,8 +171,11 @@ class LateJobsIT {
     private final class Worker {
         final BlockingQueue<Integer> jobs = new LinkedBlockingQueue<>();
         final BlockingQueue<String> ready = new LinkedBlockingQueue<>();
+        final AtomicInteger connectionCount = new AtomicInteger();
         final String id = clients.add(words -> {
-            if (words.get(0).equals("got")) {
+            if (words.get(0).equals("connected")) {
+                connectionCount.incrementAndGet();
+            } else if (words.get(0).equals("got")) {
                 jobs.add(Integer.parseInt(words.get(1)));
             } else if (words.get(0).equals("ready")) {
                 ready.add("ready");
