@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.sluice.benchmark.chaos.Namespaces;
+import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GridSplitIT {
     private static final int MESSAGES = 200;
     private static final int SETTLEMENTS = 20;
+    private static final int BURST_PAUSE_MS = 50;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
@@ -44,7 +48,10 @@ class GridSplitIT {
                 load.passes(MESSAGES);
                 network.heal();
                 nodes.forEach(node -> awaitMembers(node, 3));
-                awaitSettlements(nodes.get(0), load);
+                for (int node = 0; node < TestCluster.SIZE; node++) {
+                    awaitSettlements(cluster, node, load);
+                }
+                load.passes(MESSAGES);
             }
             load.finish("two splits of the grid");
             nodes.forEach(node -> awaitMetric(node, "sluice_limits_grid_available", 1));
@@ -72,15 +79,31 @@ class GridSplitIT {
         }
     }
 
-    private static void awaitSettlements(LocalNode node, Load load) throws IOException {
+    /** The load's own clients may have left this node while it was unhealthy, so new clients publish through it. */
+    private static void awaitSettlements(TestCluster cluster, int index, Load load) throws IOException {
+        LocalNode node = cluster.node(index);
         awaitMetric(node, "sluice_limits_grid_available", 1);
         double wanted = metric(node, "sluice_limits_settled_total") + SETTLEMENTS;
         Eventually.holds(
                 () -> {
-                    load.passes(1);
+                    publishThrough(cluster, index, load.key());
                     return metric(node, "sluice_limits_settled_total") >= wanted;
                 },
-                () -> "calls of the grid stall after the merge");
+                () -> node.data() + ": calls of the grid stall after the merge");
+    }
+
+    /** Pauses between bursts, since one settlement pays for all that a node has granted meanwhile. */
+    private static void publishThrough(TestCluster cluster, int node, String key) throws InterruptedException {
+        try (SluiceClient client = cluster.connect(node, "shop", key);
+                Publisher publisher = client.publisher("orders")) {
+            for (int burst = 0; burst < SETTLEMENTS; burst++) {
+                for (int i = 0; i < MESSAGES; i++) {
+                    var unused = publisher.publish("kept", Message.of("x"));
+                }
+                Thread.sleep(BURST_PAUSE_MS);
+            }
+            assertThat(publisher.awaitOutcomes(60_000)).isTrue();
+        }
     }
 
     static void awaitMembers(LocalNode node, int count) {
