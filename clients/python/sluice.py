@@ -93,8 +93,8 @@ _MOST_REFUSALS = 7
 PUBLISH_OVERHEAD_BYTES = 200
 # An ack names at most 4,096 runs of tags.
 MAX_ACKS = 1_000
-# After UNREAD_S of work, a consumer lets the event loop run for CATCH_UP_S before it starts a message. On a busy machine
-# that time can pass in one turn of the loop, but a frame needs several turns to arrive. So it waits in steps.
+# After UNREAD_S of work, a consumer lets the event loop run for CATCH_UP_S before it starts a message. On a busy
+# machine that time can pass in one turn of the loop, but a frame needs several turns to arrive. So it waits in steps.
 UNREAD_S = 0.5
 CATCH_UP_S = 0.005
 _CATCH_UP_STEP_COUNT = 10
