@@ -84,12 +84,12 @@ class GridSplitIT {
         LocalNode node = cluster.node(index);
         awaitMetric(node, "sluice_limits_grid_available", 1);
         double wanted = metric(node, "sluice_limits_settled_total") + SETTLEMENTS;
-        Eventually.holds(
-                () -> {
-                    publishThrough(cluster, index, load.key());
-                    return metric(node, "sluice_limits_settled_total") >= wanted;
-                },
-                () -> node.data() + ": calls of the grid stall after the merge");
+        Eventually.succeeds(() -> {
+            publishThrough(cluster, index, load.key());
+            return assertThat(metric(node, "sluice_limits_settled_total"))
+                    .as("%s: calls of the grid stall after the merge", node.data())
+                    .isGreaterThanOrEqualTo(wanted);
+        });
     }
 
     /** Pauses between bursts, since one settlement pays for all that a node has granted meanwhile. */
