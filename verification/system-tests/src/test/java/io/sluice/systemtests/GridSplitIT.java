@@ -84,18 +84,18 @@ class GridSplitIT {
         LocalNode node = cluster.node(index);
         awaitMetric(node, "sluice_limits_grid_available", 1);
         double wanted = metric(node, "sluice_limits_settled_total") + SETTLEMENTS;
-        Eventually.succeeds(() -> {
-            publishThrough(cluster, index, load.key());
-            return assertThat(metric(node, "sluice_limits_settled_total"))
-                    .as("%s: calls of the grid stall after the merge", node.data())
-                    .isGreaterThanOrEqualTo(wanted);
-        });
+        Eventually.holds(
+                () -> {
+                    publishThrough(cluster, index, load.key());
+                    return metric(node, "sluice_limits_settled_total") >= wanted;
+                },
+                () -> node.data() + ": calls of the grid stall after the merge");
     }
 
     /** Pauses between bursts, since one settlement pays for all that a node has granted meanwhile. */
     private static void publishThrough(TestCluster cluster, int node, String key) throws InterruptedException {
         try (SluiceClient client = cluster.connect(node, "shop", key);
-                Publisher publisher = client.publisher("orders")) {
+                Publisher publisher = Eventually.answered(() -> client.publisher("orders"))) {
             for (int burst = 0; burst < SETTLEMENTS; burst++) {
                 for (int i = 0; i < MESSAGES; i++) {
                     var unused = publisher.publish("kept", Message.of("x"));

@@ -130,7 +130,8 @@ class LateJobsIT {
     @ParameterizedTest
     @EnumSource
     void aJobThatBlocksTheEventLoopCostsOneRetry(Language language, @TempDir Path dir) throws Exception {
-        fill(language, TIMEOUT_MS);
+        // After the block, the script's event loop stays slow for a second, which the redelivered job must outlast.
+        fill(language, 2 * TIMEOUT_MS);
         Worker worker = new Worker("worker", port);
         assertThat(worker.nextJob()).isZero();
         Path blocker = Files.createFile(dir.resolve("blocker"));
