@@ -37,7 +37,7 @@ final class SafeChangeTable {
                   - {name: dead}
                   - {name: parked, labels: {}}
                   - {name: unrouted, labels: {}}
-                  - {name: wait, ttlMs: 4h, deadLetterExchange: back}
+                  - {name: wait, ttlMs: 1h, deadLetterExchange: back}
                   - {name: pause, deadLetterExchange: back}
                   - {name: spill, maxMessages: 60, overflow: drop-oldest, deadLetterExchange: back}
                   - {name: sink}
@@ -305,15 +305,15 @@ final class SafeChangeTable {
                         "dead-letter queue short",
                         "deadLetterQueue: dead}",
                         "deadLetterQueue: short}\n      - {name: short, ttlMs: 14}"),
-                harmful(queue + "wait", "only when they expire", "ttlMs: 4h, ", ""),
-                harmful(queue + "wait", "only when they expire", "ttlMs: 4h", "ttlMs: 240h"),
-                harmful(queue + "wait", "after only 45 ms", "ttlMs: 4h", "ttlMs: 45"),
+                harmful(queue + "wait", "only when they expire", "ttlMs: 1h, ", ""),
+                harmful(queue + "wait", "only when they expire", "ttlMs: 1h", "ttlMs: 10h"),
+                harmful(queue + "wait", "after only 45 ms", "ttlMs: 1h", "ttlMs: 45"),
                 harmful(
                         queue + "pause",
                         "only when they expire",
                         "      - {name: delay, pattern: ^pause$, definition: {message-ttl: 600000}}\n",
                         ""),
-                harmful(queue + "wait", "sends 100 of 100 messages", "ttlMs: 4h", "ttlMs: 5s"),
+                harmful(queue + "wait", "sends 100 of 100 messages", "ttlMs: 1h", "ttlMs: 5s"),
                 harmful(queue + "spill", "sends 30 of 60 messages", "maxMessages: 60", "maxMessages: 30"),
                 harmful(queue + "spill", "only when they overflow", "maxMessages: 60, ", ""),
                 harmful("subscription:shop/amqp/news/billing", "100 unread", "billing: '#'", "billing: 'order.#'"),
@@ -326,7 +326,7 @@ final class SafeChangeTable {
         return List.of(
                 harmless("ttlMs", "{name: dead}", "{name: dead, ttlMs: 7d}"),
                 harmless("maxMessages", option("parked", "maxMessages: 10000")),
-                harmless("ttlMs", "ttlMs: 4h", "ttlMs: 2h"),
+                harmless("ttlMs", "ttlMs: 1h", "ttlMs: 30m"),
                 harmless("policy amqp/delay", "message-ttl: 600000", "message-ttl: 5000"),
                 harmless("policy amqp/delay", "message-ttl: 600000", "message-ttl: 630000"),
                 harmless("maxMessages", "maxMessages: 60", "maxMessages: 90"),
