@@ -418,6 +418,7 @@ final class NodeStarter {
         tenants.chargePages(gateway.pageMemory());
         tenants.showClients(gateway.clients());
         tenants.showTraces(gateway.traces());
+        tenants.showLinks(gateway.runLinks(groups::ledShards));
         tenants.showOwners();
         tenants.showCluster(config.cluster().name(), config.node().id());
         if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty()) {

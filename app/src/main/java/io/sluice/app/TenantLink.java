@@ -4,6 +4,7 @@ import io.sluice.config.HeapAccount;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.DepartureListener;
 import io.sluice.queuegroups.api.GroupBlueprint;
+import io.sluice.queuegroups.api.LinkRead;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.TenantCounts;
@@ -15,6 +16,7 @@ import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
@@ -159,6 +161,19 @@ final class TenantLink implements TenantLookup, UsageListener {
                 : tenant.groups().values().stream()
                         .filter(group -> group.groupId() == groupId)
                         .findAny();
+    }
+
+    @Override
+    public LinkRead.@Nullable Grant grantOf(long readerId, long linkId) {
+        LinkView link = directory.isOutdated() ? null : directory.link(readerId, linkId);
+        LinkView.Course course = link == null ? null : link.course();
+        return link == null || course == null
+                ? null
+                : new LinkRead.Grant(
+                        link.ownerId(),
+                        course.partitions().stream()
+                                .map(LinkView.SourcePartition::queueId)
+                                .toList());
     }
 
     @Override

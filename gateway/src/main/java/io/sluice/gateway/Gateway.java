@@ -17,6 +17,7 @@ import io.sluice.gateway.session.node.ClientList;
 import io.sluice.gateway.session.node.GatewayMeters;
 import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.session.node.ResumeTokens;
+import io.sluice.gateway.share.LinkBoard;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
@@ -33,6 +34,7 @@ import io.sluice.tenantmanager.api.RoutingDoor;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.NodeClients;
+import io.sluice.tenantmanager.spi.NodeLinks;
 import io.sluice.tenantmanager.spi.NodeTraces;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
@@ -41,7 +43,9 @@ import io.vertx.core.net.KeyCertOptions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,6 +194,17 @@ public final class Gateway {
     /** The clients that are logged in here. */
     public NodeClients clients() {
         return node.clients();
+    }
+
+    /**
+     * Runs the links between tenants whose targets are in the shards that this node leads. Call it once.
+     *
+     * @param ledShards returns the numbers of those shards
+     */
+    public NodeLinks runLinks(Supplier<Set<Integer>> ledShards) {
+        LinkBoard board = new LinkBoard(ledShards, parts.meters);
+        loops.forEach(loop -> loop.runLinks(board, parts.meters.events(), loops.size()));
+        return board;
     }
 
     public NodeTraces traces() {

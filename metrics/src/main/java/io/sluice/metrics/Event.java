@@ -51,6 +51,10 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         FORWARDING_STALLED,
         /** A limit that is only observed was exceeded; counts seconds. */
         LIMIT_OBSERVED,
+        /** A link copies nothing, although it should; counts seconds. */
+        LINK_STALLED,
+        /** A link could not copy some messages of its source; counts offsets. */
+        LINK_GAP,
         /** A consumer does not ack its oldest message; counts the checks that found it so. */
         CONSUMER_HUNG;
 

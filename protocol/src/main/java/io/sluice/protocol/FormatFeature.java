@@ -231,7 +231,9 @@ public enum FormatFeature {
     /** Deduplication drops neither a retry from a dead-letter exchange, nor a value that a refill publishes. */
     RETRIES_ARE_NOT_DUPLICATES(6),
     /** Tenants and plans have the setting {@code compression}, and log entries can be compressed. */
-    COMPRESSION(6);
+    COMPRESSION(6),
+    /** A tenant can offer a stream, and a link copies it into a queue of another tenant. */
+    SHARING(6);
 
     private final int since;
 

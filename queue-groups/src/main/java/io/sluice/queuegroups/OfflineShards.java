@@ -3,11 +3,13 @@ package io.sluice.queuegroups;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.OfflineLog;
+import io.sluice.queuegroups.api.DefinedLink;
 import io.sluice.queuegroups.api.DefinedStream;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.queuegroups.machine.OfflineConsumerGroups;
 import io.sluice.queuegroups.machine.OfflineExpiry;
+import io.sluice.queuegroups.machine.OfflineStreams;
 import io.sluice.queuegroups.machine.OfflineTransactions;
 import io.sluice.queuegroups.machine.ShardAlignment;
 import io.sluice.queuegroups.machine.ShardMachine;
@@ -64,6 +66,16 @@ public final class OfflineShards {
     /** After {@link #align}. See {@link OfflineConsumerGroups#clampOffsets}. */
     public List<String> clampCommittedOffsets(List<DefinedStream> streams) {
         return new OfflineConsumerGroups(all()).clampOffsets(streams);
+    }
+
+    /** After {@link #align}. See {@link OfflineStreams#lowerLinkCursors}. */
+    public List<String> lowerLinkCursors(List<DefinedLink> links) {
+        return new OfflineStreams(all()).lowerLinkCursors(links);
+    }
+
+    /** See {@link OfflineStreams#endsByQueueId}. */
+    public Map<Long, Long> streamEnds() {
+        return new OfflineStreams(all()).endsByQueueId();
     }
 
     /** See {@link OfflineConsumerGroups#removeMembers}. */

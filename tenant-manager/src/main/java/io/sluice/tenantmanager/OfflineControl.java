@@ -4,6 +4,7 @@ import io.sluice.archive.BackupIds;
 import io.sluice.archive.BackupManifest;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.DefinedLink;
 import io.sluice.queuegroups.api.DefinedStream;
 import io.sluice.queuegroups.api.SurvivingGroup;
 import io.sluice.tenantmanager.api.ClusterKeys;
@@ -12,6 +13,7 @@ import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.MembershipReset;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
+import io.sluice.tenantmanager.control.rules.DefinedLinks;
 import io.sluice.tenantmanager.control.rules.DefinedStreams;
 import io.sluice.tenantmanager.control.rules.DefinitionAlignment;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -99,6 +101,16 @@ public final class OfflineControl {
     /** With those that can be undeleted. */
     public List<DefinedStream> streams() {
         return DefinedStreams.of(state);
+    }
+
+    /** See {@link DefinedLinks#all}. */
+    public List<DefinedLink> links() {
+        return new DefinedLinks(state).all();
+    }
+
+    /** See {@link DefinedLinks#lowerStarts}. */
+    public void lowerLinkStarts(Map<Long, Long> ends) {
+        new DefinedLinks(state).lowerStarts(ends);
     }
 
     /** Records the backup that this state came from as the last one. */

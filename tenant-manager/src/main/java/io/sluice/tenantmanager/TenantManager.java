@@ -34,6 +34,7 @@ import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.lists.KeyUseList;
+import io.sluice.tenantmanager.lists.LinkList;
 import io.sluice.tenantmanager.lists.NodeLists;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
@@ -57,6 +58,7 @@ import io.sluice.tenantmanager.spi.ClusterBuckets;
 import io.sluice.tenantmanager.spi.KeyUseStore;
 import io.sluice.tenantmanager.spi.NodeClients;
 import io.sluice.tenantmanager.spi.NodeConsumerGroups;
+import io.sluice.tenantmanager.spi.NodeLinks;
 import io.sluice.tenantmanager.spi.NodeTraces;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
@@ -418,6 +420,7 @@ public final class TenantManager implements AutoCloseable {
                 connections,
                 events,
                 traces,
+                new LinkList(lists),
                 new GroupMemberList(lists),
                 versions,
                 heap,
@@ -454,6 +457,11 @@ public final class TenantManager implements AutoCloseable {
     /** The same for the events of messages. */
     public void showTraces(NodeTraces ofNode) {
         traces.serve(ofNode);
+    }
+
+    /** The same for the links that this node runs. */
+    public void showLinks(NodeLinks ofNode) {
+        new LinkList(lists).serve(ofNode);
     }
 
     /** The same for the members of the consumer groups that this node coordinates. */

@@ -803,6 +803,149 @@ paths:
           $ref: "#/components/responses/ConnectionClosed"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/offers:
+    get:
+      operationId: listOffers
+      x-permission: tenant
+      summary: List the streams that the tenant offers to other tenants, with the state and the lag of their links
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          $ref: "#/components/responses/Offers"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/offers/{group}/{queue}/{reader}:
+    put:
+      operationId: putOffer
+      x-permission: keys
+      summary: Offer a stream to another tenant, or change the offer; an API key must also be allowed to consume it
+      description: >-
+        The response does not tell whether the other tenant exists. A link that waits for the offer starts. Needs format
+        version 6.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/Reader"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/OfferRequest"
+      responses:
+        "200":
+          $ref: "#/components/responses/ShareChanged"
+        "201":
+          $ref: "#/components/responses/ShareChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: revokeOffer
+      x-permission: keys
+      summary: Revoke an offer; the reader keeps the messages that its link has copied
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/Reader"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
+      responses:
+        "200":
+          $ref: "#/components/responses/ShareChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/links:
+    get:
+      operationId: listLinks
+      x-permission: tenant
+      summary: List the tenant's links with their state and lag, and the offers that it has received
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+      responses:
+        "200":
+          $ref: "#/components/responses/Links"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/links/{owner}/{group}/{queue}:
+    put:
+      operationId: putLink
+      x-permission: tenant
+      summary: Accept an offer into a queue; an API key must be allowed to manage that queue and to publish to it
+      description: >-
+        The path names the offered stream. The request replaces a link of that name whose target is deleted, or whose
+        source was replaced by a new stream. Needs format version 6.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Owner"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
+        - name: wait
+          in: query
+          description: Create the link even if there is no such offer. The link then waits for the offer.
+          schema:
+            type: boolean
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LinkRequest"
+      responses:
+        "200":
+          $ref: "#/components/responses/ShareChanged"
+        "201":
+          $ref: "#/components/responses/ShareChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeLink
+      x-permission: tenant
+      summary: Remove a link, and forget its position; an API key must be allowed to manage its target
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Owner"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DryRun"
+        - $ref: "#/components/parameters/Safe"
+        - $ref: "#/components/parameters/Allow"
+      responses:
+        "200":
+          $ref: "#/components/responses/ShareChanged"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/links/{owner}/{group}/{queue}/skip:
+    post:
+      operationId: skipLinkMessage
+      x-permission: tenant
+      summary: Skip a message that blocks a link; an API key must be allowed to manage the link's target
+      description: The message counts as missed. The response is 409 unless the link is stalled at that message.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Owner"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LinkMessageRequest"
+      responses:
+        "200":
+          $ref: "#/components/responses/LinkMessageSkipped"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/events:
     get:
       operationId: listEvents
@@ -2753,6 +2896,20 @@ components:
       required: true
       schema:
         $ref: "#/components/schemas/Name"
+    Reader:
+      name: reader
+      in: path
+      required: true
+      description: The tenant that may accept the offer.
+      schema:
+        $ref: "#/components/schemas/Name"
+    Owner:
+      name: owner
+      in: path
+      required: true
+      description: The tenant that offers the stream.
+      schema:
+        $ref: "#/components/schemas/Name"
     Plan:
       name: plan
       in: path
@@ -3235,6 +3392,30 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/KeyMade"
+    Offers:
+      description: The offers, the oldest first.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Offers"
+    Links:
+      description: The links, the oldest first, and the received offers.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Links"
+    ShareChanged:
+      description: The change is made. With `dryRun`, the response shows what would change.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ShareChanged"
+    LinkMessageSkipped:
+      description: The link continues after this message.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/LinkMessage"
     KeyRevoked:
       description: The API key is revoked. With `dryRun`, the response shows what would change.
       content:
@@ -6772,6 +6953,8 @@ components:
         - consumer-hung
         - dead-letters-refused
         - forwarding-stalled
+        - link-stalled
+        - link-gap
         - group-quarantined
         - revoked-key-used
         - client-closed
@@ -8266,3 +8449,178 @@ components:
           description: The last sequence of this page, for `before`; null on the last page.
           type: ["integer", "null"]
           format: int64
+    OfferRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        filter:
+          description: >-
+            The message keys that the offer covers, as in the filter of a subscription. A new offer covers all keys, as
+            `#` does. A change applies to the messages that the link has not read yet.
+          type: string
+          minLength: 1
+          maxLength: 255
+        history:
+          description: >-
+            Whether a link starts at the first message that the stream retains. By default, it starts at the end of the
+            stream. A change does not affect a link that has started.
+          type: boolean
+    LinkRequest:
+      type: object
+      additionalProperties: false
+      required: [into]
+      properties:
+        into:
+          description: >-
+            A work queue, topic or stream on disk, as `group/queue`. It has one partition, or as many as the source.
+          type: string
+          maxLength: 400
+    LinkMessageRequest:
+      type: object
+      additionalProperties: false
+      required: [offset]
+      properties:
+        partition:
+          description: The partition of the source, 0 by default.
+          type: integer
+          format: int32
+          minimum: 0
+          maximum: 255
+        offset:
+          type: integer
+          format: int64
+          minimum: 1
+    LinkMessage:
+      description: A message in the source of a link.
+      type: object
+      additionalProperties: true
+      required: [partition, offset]
+      properties:
+        partition:
+          type: integer
+          format: int32
+          minimum: 0
+          maximum: 255
+        offset:
+          type: integer
+          format: int64
+    LinkProgress:
+      type: object
+      required: [state]
+      properties:
+        state:
+          description: >-
+            `offered` is an offer without a link. A link is `waiting` for its first offer, `starting` until a node has
+            reported on it, and then `running` or `stalled`. It is `paused` while one of its tenants or queues is
+            suspended or deleted, and `revoked` after its offer has ended.
+          type: string
+          x-extensible-enum: [offered, waiting, starting, running, stalled, paused, revoked]
+        lag:
+          description: >-
+            The offsets of the source that the link has not passed, up to the first open transaction. They include
+            messages that the filter excludes.
+          type: integer
+          format: int64
+        missed:
+          description: The offsets that the link could not copy, or that were skipped.
+          type: integer
+          format: int64
+        lastLook:
+          $ref: "#/components/schemas/Time"
+        stalledMs:
+          description: For how long the link has been unable to copy.
+          type: integer
+          format: int64
+    OfferView:
+      additionalProperties: true
+      allOf:
+        - type: object
+          required: [stream, to, filter, history, created]
+          properties:
+            stream:
+              description: As `group/queue`.
+              type: string
+            to:
+              $ref: "#/components/schemas/Name"
+            filter:
+              type: string
+            history:
+              type: boolean
+            created:
+              $ref: "#/components/schemas/Time"
+        - $ref: "#/components/schemas/LinkProgress"
+    LinkView:
+      additionalProperties: true
+      allOf:
+        - type: object
+          required: [source, into, created]
+          properties:
+            source:
+              description: As `owner:group/queue`.
+              type: string
+            into:
+              description: As `group/queue`.
+              type: string
+            created:
+              $ref: "#/components/schemas/Time"
+            reason:
+              description: Why the link does not copy, with the remedy.
+              type: string
+            blocked:
+              description: The messages that the target refuses, at most one for each partition.
+              type: array
+              items:
+                $ref: "#/components/schemas/LinkMessage"
+        - $ref: "#/components/schemas/LinkProgress"
+    ReceivedOffer:
+      type: object
+      additionalProperties: true
+      required: [source, filter, history, partitions, accepted]
+      properties:
+        source:
+          description: As `owner:group/queue`.
+          type: string
+        filter:
+          type: string
+        history:
+          type: boolean
+        partitions:
+          type: integer
+          format: int32
+          minimum: 1
+          maximum: 256
+        accepted:
+          type: boolean
+    Offers:
+      type: object
+      additionalProperties: true
+      required: [offers]
+      properties:
+        offers:
+          type: array
+          items:
+            $ref: "#/components/schemas/OfferView"
+    Links:
+      type: object
+      additionalProperties: true
+      required: [links, received]
+      properties:
+        links:
+          type: array
+          items:
+            $ref: "#/components/schemas/LinkView"
+        received:
+          description: The offers of other tenants to this tenant, by name.
+          type: array
+          items:
+            $ref: "#/components/schemas/ReceivedOffer"
+    ShareChanged:
+      additionalProperties: true
+      allOf:
+        - type: object
+          properties:
+            offer:
+              $ref: "#/components/schemas/OfferView"
+            link:
+              $ref: "#/components/schemas/LinkView"
+        - $ref: "#/components/schemas/ChangesOrPreview"

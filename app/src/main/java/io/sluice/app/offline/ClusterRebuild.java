@@ -120,6 +120,8 @@ final class ClusterRebuild implements Closeable {
         List<SurvivingGroup> groups = shards.align();
         losses.addAll(control.align(groups));
         losses.addAll(shards.clampCommittedOffsets(control.streams()));
+        losses.addAll(shards.lowerLinkCursors(control.links()));
+        control.lowerLinkStarts(shards.streamEnds());
         Map<Long, String> keyless = control.tenantsWithoutStorageKey();
         for (SurvivingGroup group : groups) {
             String tenant = keyless.get(group.tenantId());

@@ -3,6 +3,7 @@ package io.sluice.gateway.flow;
 import io.sluice.gateway.spi.BatchThrottle;
 import io.sluice.gateway.spi.BatchThrottle.Claim;
 import io.sluice.gateway.spi.BatchThrottle.Claim.Urgency;
+import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.tenantmanager.api.PublishDebt;
@@ -101,6 +102,11 @@ public final class BatchCredit implements BatchThrottle {
     public long batchWaitMs(QueueAddress queue, Claim claim) {
         Throttle throttle = isPaused() ? flow.publishThrottle : rules.publishPause(queue);
         return Math.max(throttle == null ? 0 : throttle.waitMs(), claim.borrowed ? msOf(debt.owed(debt.mark())) : 0);
+    }
+
+    @Override
+    public ClientConnection.BatchRoom ruleStep(QueueAddress queue) {
+        return SessionRules.step(rules.publishGates(queue));
     }
 
     /** The limit whose debt holds a batch back now, or did so within the last second; else null. */

@@ -74,7 +74,11 @@ public final class SessionRules implements PublishRules {
     /** The pace of the first rule that holds back publishes to that queue, or null. */
     @Nullable
     Throttle publishPause(QueueAddress queue) {
-        return pauseOf(gatesOf(flow.gate.publishRules(), queue.group(), queue.queue()));
+        return pauseOf(publishGates(queue));
+    }
+
+    List<RuleGate> publishGates(QueueAddress queue) {
+        return gatesOf(flow.gate.publishRules(), queue.group(), queue.queue());
     }
 
     /** Returns whether there is a pace. If so, {@code retry} is called in its turn, unless the session has ended. */

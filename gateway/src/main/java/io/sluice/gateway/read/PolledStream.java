@@ -36,9 +36,7 @@ final class PolledStream {
     /** Returns whether it exists, and the client may read it. */
     boolean locate(ReadScope scope) {
         QueueRef found = scope.locate(from.stream());
-        if (!scope.principal()
-                .permissions()
-                .mayConsume(from.stream().group(), from.stream().queue())) {
+        if (!scope.mayRead(from.stream())) {
             refusal = Status.FORBIDDEN;
         } else if (found == null || found.queueId() != from.queueId()) {
             refusal = Status.NOT_FOUND;
@@ -51,7 +49,7 @@ final class PolledStream {
     }
 
     void checkRules(ReadScope scope) {
-        rules = scope.rules().deliverGates(queue().group(), queue().queue());
+        rules = scope.rulesFor(queue());
         Throttle throttle = scope.rules().pauseOf(rules);
         pauseMs = throttle == null ? 0 : Math.max(1, throttle.waitMs());
     }

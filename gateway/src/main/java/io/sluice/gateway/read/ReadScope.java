@@ -6,9 +6,12 @@ import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.SharedSource;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.LinkRead;
+import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamRead;
@@ -16,6 +19,7 @@ import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.RuleGate;
 import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
 import java.util.Collections;
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin packed, of the loop
  * @param reader tells the session from the others of its loop
  * @param delivered is told numbers of messages
+ * @param shared the tenant whose streams are read, if that is not the one that pays; otherwise null
  */
 public record ReadScope(
         LoopServices loop,
@@ -43,7 +48,8 @@ public record ReadScope(
         TenantFlow flow,
         SessionRules rules,
         HeapCharge heap,
-        LongConsumer delivered) {
+        LongConsumer delivered,
+        @Nullable SharedSource shared) {
     /** Before a shard is asked again that could not answer. */
     static final int RETRY_MS = 100;
 
@@ -60,10 +66,27 @@ public record ReadScope(
         return FormatFeature.KAFKA_TRANSACTIONS.isIn(directory.version());
     }
 
+    /** Whether the client may read the stream. For a link, the stream's shard decides that. */
+    boolean mayRead(QueueAddress stream) {
+        return shared != null || principal.permissions().mayConsume(stream.group(), stream.queue());
+    }
+
+    /** Returns the limit rules for a read. The names of another tenant's queue mean nothing in these rules. */
+    List<RuleGate> rulesFor(QueueRef queue) {
+        return shared == null ? rules.deliverGates(queue.group(), queue.queue()) : rules.deliverGates("", "");
+    }
+
+    /** Adds a read to the usage records of its queue, unless those are another tenant's. */
+    void recordUsage(QueueRef queue, long count, long bytes) {
+        if (shared == null) {
+            usage.add(tenantId(), queue, count, bytes);
+        }
+    }
+
     /** Where the queue is now, or null. */
     @Nullable
     QueueRef locate(QueueAddress address) {
-        TenantView tenant = directory.tenant(tenantId());
+        TenantView tenant = directory.tenant(shared == null ? tenantId() : shared.ownerId());
         GroupView group = tenant == null ? null : tenant.group(address.group());
         QueueView queue = group == null ? null : group.queues().get(address.queue());
         return group == null || queue == null
@@ -74,11 +97,17 @@ public record ReadScope(
     /** Answers in a later task of the loop. If the shard fails, all parts are away. */
     void ask(int shard, StreamRead read, Consumer<List<StreamPage.Part>> response) {
         Future<StreamPage> page = FormatFeature.KAFKA.isIn(directory.version())
-                ? router.read(shard, read)
+                ? send(shard, read)
                 : Future.failedFuture("not all nodes allow reads by offset yet: " + FormatVersion.REMEDY);
         page.onComplete(result -> loop.execute(() -> response.accept(
                 result.succeeded()
                         ? result.result().parts()
                         : Collections.nCopies(read.cursors().size(), StreamPage.Part.UNAVAILABLE))));
+    }
+
+    private Future<StreamPage> send(int shard, StreamRead read) {
+        return shared == null
+                ? router.read(shard, read)
+                : router.ask(shard, ShardQuestion.LINKED_STREAMS, new LinkRead(shared.linkId(), read));
     }
 }

@@ -194,7 +194,7 @@ final class StreamPoll implements PageRead.Listener {
             }
             scope.delivered().accept(portion.count);
             scope.router().deliveries().add(scope.tenantId(), portion.count, portion.bytes);
-            scope.usage().add(scope.tenantId(), stream.queue(), portion.count, portion.bytes);
+            scope.recordUsage(stream.queue(), portion.count, portion.bytes);
         }
     }
 

@@ -11,12 +11,16 @@ import io.sluice.gateway.link.WebSocketWire;
 import io.sluice.gateway.session.ClientRedirect;
 import io.sluice.gateway.session.LoopContext;
 import io.sluice.gateway.session.node.NodeServices;
+import io.sluice.gateway.share.LinkBoard;
+import io.sluice.gateway.share.LinkHost;
+import io.sluice.gateway.share.LoopLinks;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.metrics.Events;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Context;
@@ -30,6 +34,7 @@ import io.vertx.core.http.ServerWebSocketHandshake;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.ServerSSLOptions;
+import it.unimi.dsi.fastutil.HashCommon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +52,7 @@ public final class GatewayLoop extends VerticleBase {
     private final List<Listener> tcp = new ArrayList<>();
     private @Nullable LoopContext loop;
     private @Nullable HttpServer http;
+    private @Nullable LoopLinks links;
 
     /**
      * @param index of the loop on this node
@@ -202,7 +208,28 @@ public final class GatewayLoop extends VerticleBase {
 
     /** Any thread. */
     public void changed(TenantChange change) {
-        run(own -> own.changed(change));
+        run(own -> {
+            own.changed(change);
+            if (links != null) {
+                links.changed(change.tenantId());
+            }
+        });
+    }
+
+    /** Runs the links between tenants that belong to this loop; any thread. */
+    public void runLinks(LinkBoard board, Events events, int loopCount) {
+        run(own -> links = new LoopLinks(
+                new LinkHost(own, node.directory(), node.router(), events, System::currentTimeMillis),
+                board,
+                tenantId -> Math.floorMod(HashCommon.mix(tenantId), loopCount) == index));
+    }
+
+    @Override
+    public Future<?> stop() {
+        if (links != null) {
+            links.stop();
+        }
+        return Future.succeededFuture();
     }
 
     /**

@@ -151,7 +151,16 @@ public final class ProducerLog {
         long first = use(publish.sequenceCount());
         ByteBuffer messages = HeldMessages.of(publish.messages());
         Payload payload = new PublishCommand(
-                opened.epoch, first, publish.atomic(), sections, acks, messages, transaction, publish.stamp());
+                opened.epoch,
+                first,
+                publish.atomic(),
+                sections,
+                acks,
+                messages,
+                transaction,
+                publish.stamp(),
+                0,
+                publish.link());
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
         command = placed ? command.forPartitionZero() : command;
         command = early ? command.confirmedEarly() : command;

@@ -5,6 +5,7 @@ import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Publish.Section;
 import io.sluice.protocol.frame.PublishCredit;
 import io.sluice.protocol.frame.TagSettlement;
+import io.sluice.queuegroups.api.command.LinkStep;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param messages of all sections in wire form; they must not change any more
  * @param settlements of pushed deliveries, only in a transaction
  * @param stamp makes it one atomic batch for one stream, whose confirm has an offset
+ * @param link makes it one atomic batch of a link between tenants, which moves the cursor of that link
  */
 public record Batch(
         int flags,
@@ -25,7 +27,20 @@ public record Batch(
         List<byte[]> receipts,
         ByteBuffer messages,
         List<TagSettlement> settlements,
-        @Nullable Stamp stamp) {
+        @Nullable Stamp stamp,
+        @Nullable LinkStep link) {
+    /** One of a client. */
+    public Batch(
+            int flags,
+            long firstSequence,
+            List<Section> sections,
+            List<byte[]> receipts,
+            ByteBuffer messages,
+            List<TagSettlement> settlements,
+            @Nullable Stamp stamp) {
+        this(flags, firstSequence, sections, receipts, messages, settlements, stamp, null);
+    }
+
     /** One that only publishes. */
     public Batch(int flags, long firstSequence, List<Section> sections, ByteBuffer messages) {
         this(flags, firstSequence, sections, List.of(), messages, List.of(), null);
@@ -42,7 +57,12 @@ public record Batch(
 
     /** The same with another buffer of as many bytes. */
     public Batch withMessages(ByteBuffer others) {
-        return new Batch(flags, firstSequence, sections, receipts, others, settlements, stamp);
+        return new Batch(flags, firstSequence, sections, receipts, others, settlements, stamp, link);
+    }
+
+    /** Whether it has waited for the {@link BatchThrottle}, so that neither credit nor a rate may refuse it. */
+    public boolean passedThrottle() {
+        return stamp != null || link != null;
     }
 
     public int count() {

@@ -16,6 +16,9 @@ public interface BatchThrottle {
     /** For how long a further request like that one would wait at least. */
     long batchWaitMs(QueueAddress queue, Claim claim);
 
+    /** Returns how large a batch may be that keeps the pauses of the queue's limit rules short. */
+    ClientConnection.BatchRoom ruleStep(QueueAddress queue);
+
     /** How the batches of one request stand with the rates. */
     final class Claim {
         /** Set by the adapter. */

@@ -5,6 +5,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.GroupPartitions.Divided;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way to one client, implemented by each protocol: what the core tells it unasked. A link copies or writes messages
@@ -40,6 +41,11 @@ public interface ClientLink extends ConsumerListener {
 
     /** They must not change after the login. */
     LinkTraits traits();
+
+    /** Null except for the connection of a link between tenants. The shards check the link's offer at each read. */
+    default @Nullable SharedSource sharedSource() {
+        return null;
+    }
 
     default void loggedIn(Welcome welcome) {}
 

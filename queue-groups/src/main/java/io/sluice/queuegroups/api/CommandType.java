@@ -57,6 +57,7 @@ public enum CommandType {
     DECLARE(31, 3, 4),
     CHANGE_ROUTING(60, 3, 4),
     COUNT_READS(63, 4),
+    MOVE_LINK_CURSOR(91, 6),
     TRANSACT(80, 5, 6),
     /** This and the following types are proposed by a shard's leader. */
     TICK(32),
@@ -171,6 +172,7 @@ public enum CommandType {
         known |= this == PUBLISH && FormatFeature.KAFKA_TRANSACTIONS.isIn(layout) ? ShardCommand.UNCOMMITTED : 0;
         known |= this == PUBLISH && FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0;
         known |= this == PUBLISH && FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0;
+        known |= this == PUBLISH && FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0;
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.api;
 import io.sluice.log.api.LogStatus;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Set;
 
 /** The running queue groups of one node: its replicas of all data shards. Safe for any thread. */
 public interface QueueGroups {
@@ -13,6 +14,9 @@ public interface QueueGroups {
 
     /** Returns the current status of this node's shards, for the admin API. */
     List<ShardStatus> shards();
+
+    /** Returns the numbers of the shards that this node leads. Never blocks. */
+    Set<Integer> ledShards();
 
     /**
      * Applies a changed {@link Placement}. It opens the shards that this node now holds. It closes those that the node

@@ -121,6 +121,14 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<StreamRead, StreamPage> STREAMS =
             new ShardQuestion<>(30, StreamRead.class, StreamPage.class, "stream-page", Retry.NEVER);
 
+    /** Messages of another tenant's stream, for a link. From format version 6 on. */
+    public static final ShardQuestion<LinkRead, StreamPage> LINKED_STREAMS =
+            new ShardQuestion<>(31, LinkRead.class, StreamPage.class, "stream-page", Retry.NEVER);
+
+    /** The cursor of a link in one partition of its source. From format version 6 on. */
+    public static final ShardQuestion<LinkCursor.Query, LinkCursor> LINK_CURSOR =
+            new ShardQuestion<>(32, LinkCursor.Query.class, LinkCursor.class, "link-cursor", Retry.BRIEF);
+
     /** How long a request is retried while its shard has no leader. */
     public enum Retry {
         NEVER,

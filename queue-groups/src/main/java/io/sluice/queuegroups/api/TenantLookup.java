@@ -85,6 +85,14 @@ public interface TenantLookup {
         return null;
     }
 
+    /**
+     * Returns what a link of that tenant may read now. Returns null if the link does not exist, is paused or has no
+     * offer, or if this node may have missed a revocation.
+     */
+    default LinkRead.@Nullable Grant grantOf(long readerId, long linkId) {
+        return null;
+    }
+
     /** Returns the ids of the groups that are being moved out of a memory shard. */
     default Set<Long> groupsLeaving(int shard) {
         return Set.of();

@@ -36,6 +36,7 @@ import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.MarkedCommand;
 import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.OutageCommand;
 import io.sluice.queuegroups.api.command.Payload;
@@ -148,6 +149,7 @@ public final class CommandCheck {
             case RECEIVE -> ReceiveCommand.read(in);
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);
             case COUNT_READS -> CountReadsCommand.read(in);
+            case MOVE_LINK_CURSOR -> MoveLinkCursorCommand.read(in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
             case CLAIM, CHANGE_PRESENCE, END_PRESENCE -> readForSessionState(type, in);
             case DECLARE -> DeclareCommand.read(in);

@@ -3,15 +3,10 @@ package io.sluice.queuegroups.machine;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.queuegroups.api.DefinedStream;
 import io.sluice.queuegroups.api.sessionstate.StoredConsumerGroup;
-import io.sluice.queuegroups.machine.group.GroupMachine;
-import io.sluice.queuegroups.machine.queue.Queue;
-import io.sluice.queuegroups.machine.queue.TopicQueue;
-import io.sluice.queuegroups.machine.queue.topic.TopicMessageList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 
 /**
@@ -32,7 +27,7 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
      */
     public boolean removeMembers() {
         List<String> remaining = new ArrayList<>();
-        forEachGroup((shard, group) -> {
+        new OfflineStreams(shards).forEachGroup((shard, group) -> {
             // A group must not change while its image is being copied to another shard.
             if (group.held()) {
                 group.sessionStates().changeConsumerGroups((id, stored) -> {
@@ -55,16 +50,16 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
     public List<String> clampOffsets(List<DefinedStream> streams) {
         Map<StreamKey, DefinedStream> byKey = new LinkedHashMap<>();
         streams.forEach(stream -> byKey.put(new StreamKey(stream.homeGroupId(), stream.lastingId()), stream));
-        Map<Long, Long> ends = endsByQueueId();
+        Map<Long, Long> ends = new OfflineStreams(shards).endsByQueueId();
         List<String> lines = new ArrayList<>();
-        forEachGroup((shard, group) -> {
+        new OfflineStreams(shards).forEachGroup((shard, group) -> {
             ToLongFunction<CommittedOffset> endOf = offset -> {
                 DefinedStream stream = byKey.get(new StreamKey(group.groupId(), offset.topicId()));
                 // The offset of an erased stream has no effect, and stays. A lost or undefined partition will start
-                // empty.
+                // empty. Kafka counts offsets from 0.
                 return stream == null
                         ? Long.MAX_VALUE
-                        : ends.getOrDefault(stream.queueIds().get(offset.partition()), 0L);
+                        : ends.getOrDefault(stream.queueIds().get(offset.partition()), 1L) - 1;
             };
             group.sessionStates().changeConsumerGroups((id, stored) -> {
                 Map<String, String> change = clamp(stored, endOf);
@@ -97,32 +92,5 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
             }
         }
         return change;
-    }
-
-    /** Returns the end offset of each stream's partition by queue id, as Kafka counts offsets: from 0. */
-    private Map<Long, Long> endsByQueueId() {
-        Map<Long, Long> ends = new LinkedHashMap<>();
-        forEachGroup((shard, group) -> {
-            for (Queue queue : group.queues().all()) {
-                TopicMessageList list =
-                        queue instanceof TopicQueue topic && topic.definition().isStream()
-                                ? topic.topicSubscriptions().openUnfilteredList()
-                                : null;
-                if (list != null) {
-                    ends.put(queue.definition().queueId(), list.ready.end() - 1);
-                }
-            }
-        });
-        return ends;
-    }
-
-    private void forEachGroup(BiConsumer<ShardMachine, GroupMachine> visitor) {
-        for (ShardMachine shard : shards) {
-            for (GroupMachine group : List.copyOf(shard.mutableGroups().all())) {
-                if (!group.deleted()) {
-                    visitor.accept(shard, group);
-                }
-            }
-        }
     }
 }

@@ -41,6 +41,7 @@ public final class StreamLookup {
     private static final int SEARCH_BYTES = 4 * TimeIndex.BLOCK_BYTES;
 
     private final StreamRead request;
+    private final long ownerId;
     private final LongConsumer watcher;
     private final List<Part> parts = new ArrayList<>();
     private final List<Found> runs = new ArrayList<>();
@@ -64,6 +65,12 @@ public final class StreamLookup {
      * @param watcher receives the id of a stream at its next change, if the request may wait
      */
     public StreamLookup(StreamRead request, LongConsumer watcher) {
+        this(request, request.tenantId(), watcher);
+    }
+
+    /** Prepares a lookup in the streams of another tenant than the one that pays for it. */
+    public StreamLookup(StreamRead request, long ownerId, LongConsumer watcher) {
+        this.ownerId = ownerId;
         this.request = request;
         this.watcher = watcher;
         this.searchedMs = new long
@@ -127,7 +134,7 @@ public final class StreamLookup {
     private @Nullable TopicMessageList stream(ShardMachine machine, Cursor cursor) {
         GroupMachine group = machine.mutableGroups().find(cursor.groupId());
         if (group == null
-                || group.tenantId() != request.tenantId()
+                || group.tenantId() != ownerId
                 || group.deleted()
                 || group.isStopped()
                 || group.isSoftDeleted()

@@ -19,9 +19,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -108,6 +110,17 @@ public final class ShardNode implements QueueGroups {
         shards.forEach((shard, log) ->
                 statuses.add(new ShardStatus(ShardReplica.name(shard), log.leader(), log.isLeader(), log.status())));
         return statuses;
+    }
+
+    @Override
+    public Set<Integer> ledShards() {
+        Set<Integer> led = new HashSet<>();
+        shards.forEach((shard, log) -> {
+            if (log.isLeader()) {
+                led.add(shard);
+            }
+        });
+        return led;
     }
 
     @Override

@@ -70,6 +70,12 @@ final class ShardResponses {
                 query -> ofGroup(query.groupId(), machine -> machine.groups().producers(query)));
         add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
         add(ShardQuestion.STREAMS, readers.streams::answer);
+        add(
+                ShardQuestion.LINKED_STREAMS,
+                query -> readers.streams.answer(query, node.env().tenants()));
+        add(
+                ShardQuestion.LINK_CURSOR,
+                query -> ofGroup(query.groupId(), machine -> machine.groups().linkCursor(query)));
         add(ShardQuestion.EXPORT, exports::answer);
         requireAll();
     }

@@ -93,6 +93,21 @@ public interface Directory {
         return tenant != null && tenant.compresses();
     }
 
+    /** Returns the ids of the tenants that have links. */
+    default List<Long> tenantsWithLinks() {
+        return List.of();
+    }
+
+    /** Returns the links that copy into the tenant's queues. */
+    default List<LinkView> links(long readerId) {
+        return List.of();
+    }
+
+    /** Returns one of these links, or null. */
+    default @Nullable LinkView link(long readerId, long linkId) {
+        return null;
+    }
+
     /** Rises after each change of a tenant. */
     default long changeCount() {
         return 0;

@@ -15,6 +15,7 @@ import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.command.RecordUsage;
+import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.rules.ChangeSet;
 import io.sluice.tenantmanager.control.rules.ClusterRules;
@@ -33,7 +34,10 @@ import io.sluice.tenantmanager.control.rules.OffboardingRules;
 import io.sluice.tenantmanager.control.rules.PlacementSteps;
 import io.sluice.tenantmanager.control.rules.RebalanceRules;
 import io.sluice.tenantmanager.control.rules.RoleRules;
+import io.sluice.tenantmanager.control.rules.ShareRules;
+import io.sluice.tenantmanager.control.rules.ShareUpkeep;
 import io.sluice.tenantmanager.control.rules.TenantRules;
+import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ClientMade;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -107,6 +111,10 @@ public final class ControlMachine {
             String what = entry.command() instanceof ControlCommand.Note note ? note.details() : summary(done);
             state.record(entry, what, unchanged ? "unchanged" : "done");
         }
+        for (ControlCommand.Note notice : pending.notices) {
+            // The other tenant must not learn the name of the API key, or the address.
+            state.record(new ControlEntry(entry.timeMs(), AuditRecord.NODES, "", "", notice), notice.details(), "done");
+        }
         return new Applied(done, touched(pending), List.copyOf(pending.droppedTasks));
     }
 
@@ -139,11 +147,14 @@ public final class ControlMachine {
             ChangeSet pending, ControlCommand command, @Nullable ClientMade clientMade) {
         if (command instanceof LimitCommand limits) {
             return LimitRuleChanges.decide(pending, limits);
+        } else if (command instanceof ShareCommand share) {
+            return ShareRules.decide(pending, share);
         }
         Refused refused = decideTenant(pending, command);
         if (refused == null && clientMade != null && pending.tenant != null && !pending.passesQuotas(command)) {
             refused = clientMade.check(pending.state(), pending.tenant);
         }
+        refused = refused != null ? refused : ShareUpkeep.check(pending);
         return refused != null ? refused : LimitRuleChanges.follow(pending, command);
     }
 

@@ -78,6 +78,7 @@ public final class DefinitionHeap {
             }
             if (tenant != null) {
                 long bytes = DefinitionSizes.inControl(tenant)
+                        + state.shares().of(tenant.id()).heapBytes()
                         + DefinitionSizes.inControl(state.identities().trustOf(name));
                 charges.put(name, new Charge(tenant.id(), bytes));
                 account.charge(tenant.id(), HeapUse.QUEUES, bytes);

@@ -27,6 +27,7 @@ import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.command.RecordUsage;
+import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.state.ClientMade;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import java.io.IOException;
@@ -109,6 +110,10 @@ public final class EntryCodec {
         BEGIN_IMPORT(ImportStep.BeginImport.class),
         FINISH_IMPORT(ImportStep.FinishImport.class),
         CANCEL_IMPORT(ImportStep.CancelImport.class),
+        PUT_OFFER(ShareCommand.PutOffer.class),
+        REVOKE_OFFER(ShareCommand.RevokeOffer.class),
+        PUT_LINK(ShareCommand.PutLink.class),
+        REMOVE_LINK(ShareCommand.RemoveLink.class),
         NOTE(ControlCommand.Note.class);
 
         private final Class<? extends ControlCommand> commandClass;

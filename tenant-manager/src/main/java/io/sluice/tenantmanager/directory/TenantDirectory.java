@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.GroupDefinition;
 import io.sluice.tenantmanager.api.KnownKey;
+import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.api.SecretAge;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
@@ -146,6 +147,31 @@ public final class TenantDirectory implements Directory {
                 .map(StagedTenant::tenant)
                 .anyMatch(staged ->
                         staged.id() == tenantId && state.effectiveLimits(staged).compresses());
+    }
+
+    @Override
+    public List<Long> tenantsWithLinks() {
+        return state.shares().all().entrySet().stream()
+                .filter(each -> !each.getValue().links().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    @Override
+    public List<LinkView> links(long readerId) {
+        LinkViews views = new LinkViews(state);
+        return state.shares().of(readerId).links().stream()
+                .map(link -> views.of(readerId, link))
+                .toList();
+    }
+
+    @Override
+    public @Nullable LinkView link(long readerId, long linkId) {
+        return state.shares()
+                .of(readerId)
+                .link(linkId)
+                .map(link -> new LinkViews(state).of(readerId, link))
+                .orElse(null);
     }
 
     @Override

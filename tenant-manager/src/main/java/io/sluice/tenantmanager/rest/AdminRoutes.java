@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.lists.ConnectionList;
 import io.sluice.tenantmanager.lists.EventList;
 import io.sluice.tenantmanager.lists.GroupMemberList;
 import io.sluice.tenantmanager.lists.HeapList;
+import io.sluice.tenantmanager.lists.LinkList;
 import io.sluice.tenantmanager.lists.TraceList;
 import io.sluice.tenantmanager.lists.VersionList;
 import io.sluice.tenantmanager.rest.access.OperationAccess;
@@ -46,6 +47,7 @@ import io.sluice.tenantmanager.rest.request.GrowingBacklogs;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.rest.shares.ShareHandlers;
 import io.sluice.tenantmanager.rest.tenants.ExpiryHandlers;
 import io.sluice.tenantmanager.rest.tenants.OffboardingHandlers;
 import io.sluice.tenantmanager.rest.tenants.TenantAudit;
@@ -94,6 +96,7 @@ public final class AdminRoutes {
             ConnectionList connections,
             EventList events,
             TraceList traces,
+            LinkList links,
             GroupMemberList groupMembers,
             VersionList versions,
             HeapList heap,
@@ -148,6 +151,7 @@ public final class AdminRoutes {
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
         new UsageHandlers(control, figures.usage()).addTo(handlers);
         new IdentityHandlers(control, changes).addTo(handlers);
+        new ShareHandlers(control.state(), changes, shards, figures.links()).addTo(handlers);
         new BackupHandlers(control.state(), changes, figures.backups()).addTo(handlers);
         new EncryptionHandlers(control, changes, settings.secretBesideData()).addTo(handlers);
         Consumer<Request> age = request -> request.age(control.staleMs());

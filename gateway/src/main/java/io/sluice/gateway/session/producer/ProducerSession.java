@@ -233,8 +233,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         scope.awaitingTokens.runAllNow();
         long cost = publish.cost();
         boolean whole = publish.atomic() || publish.sequenceCount() == 1;
-        // A client cannot fit a batch with a producer stamp to the credit, so any remaining credit admits the batch.
-        boolean withinCredit = publish.stamp() != null ? room() > 0 : window.admits(cost, whole);
+        // A client cannot fit a batch of the batch throttle to the credit, so any remaining credit admits the batch.
+        boolean withinCredit = publish.passedThrottle() ? room() > 0 : window.admits(cost, whole);
         nextSequence = publish.firstSequence() + publish.sequenceCount();
         window.sent(cost);
         scope.published.add(publish.count());

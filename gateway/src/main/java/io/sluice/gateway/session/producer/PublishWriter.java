@@ -168,9 +168,9 @@ final class PublishWriter {
         if (demand == null && scope.rules.applyToPublishes()) {
             demand = scope.rules.demand(group.name(), publish);
         }
-        boolean hasProducerStamp = publish.stamp() != null;
-        Refusal refusal = demand != null && reject && !hasProducerStamp ? demand.refusal() : null;
-        if (hasProducerStamp) {
+        boolean passedThrottle = publish.passedThrottle();
+        Refusal refusal = demand != null && reject && !passedThrottle ? demand.refusal() : null;
+        if (passedThrottle) {
             refusal = admission.checkBatch(publish.count(), bytes, largestBytes, target.onlyTombstones(publish));
             if (refusal == null) {
                 scope.batches().pay(publish.count(), bytes);

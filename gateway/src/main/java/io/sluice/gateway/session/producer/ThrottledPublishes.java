@@ -166,11 +166,11 @@ final class ThrottledPublishes {
     }
 
     /**
-     * Returns whether a rate limit may refuse the publish. It never refuses a batch with a producer stamp, or a
+     * Returns whether a rate limit may refuse the publish. It never refuses a batch of the batch throttle, or a
      * transaction that only acks.
      */
     private boolean isRefusable(Batch publish) {
-        return publish.stamp() == null && publish.messages().hasRemaining() && rejects.test(publish);
+        return !publish.passedThrottle() && publish.messages().hasRemaining() && rejects.test(publish);
     }
 
     /**

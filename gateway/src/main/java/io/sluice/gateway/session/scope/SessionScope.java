@@ -226,7 +226,8 @@ public final class SessionScope {
                 flow,
                 rules,
                 heap.clients,
-                delivered::add);
+                delivered::add,
+                link.sharedSource());
     }
 
     /** Returns whether the tenant is currently not a heavy user of this event loop; see {@code HeavyTenants}. */

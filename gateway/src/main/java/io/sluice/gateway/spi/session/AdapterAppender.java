@@ -11,6 +11,7 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
+import io.sluice.queuegroups.api.command.LinkStep;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,11 @@ public final class AdapterAppender {
     public interface Appended {
         void stored(long firstOffset);
 
+        /** The batch is stored, but its offset is not known. */
+        default void storedWithoutOffset() {
+            refused(Refusal.of(ErrorCode.INTERNAL, "its offset is no longer recorded"));
+        }
+
         /**
          * {@code CONFLICT}: another sequence is due. {@code ALREADY_EXISTS}: the epoch is outdated. After
          * {@code UNAVAILABLE} and {@code INTERNAL} the batch may be stored, and a repeat with its stamp will tell.
@@ -81,9 +87,8 @@ public final class AdapterAppender {
 
         @Override
         public void confirmed(Ranges sequences, long firstOffset) {
-            Consumer<Appended> outcome = firstOffset != 0
-                    ? each -> each.stored(firstOffset)
-                    : each -> each.refused(Refusal.of(ErrorCode.INTERNAL, "its offset is no longer recorded"));
+            Consumer<Appended> outcome =
+                    firstOffset != 0 ? each -> each.stored(firstOffset) : Appended::storedWithoutOffset;
             for (int i = 0; i < sequences.count(); i++) {
                 answer(sequences.first(i), sequences.last(i), outcome);
             }
@@ -102,7 +107,7 @@ public final class AdapterAppender {
         }
     }
 
-    AdapterAppender(ClientConnection core, Listener listener) {
+    public AdapterAppender(ClientConnection core, Listener listener) {
         this.core = core;
         this.listener = listener;
         this.turn = listener::rateAllows;
@@ -146,11 +151,27 @@ public final class AdapterAppender {
 
     /** Only right after {@link #isReady}. @param messages in wire form, which must not change any more */
     public void append(QueueAddress partition, Stamp stamp, int count, ByteBuffer messages, Appended outcome) {
+        append(partition, stamp, null, count, messages, outcome);
+    }
+
+    /** The same for a batch of a link between tenants. Its confirm has no offset. */
+    public void append(QueueAddress partition, LinkStep step, int count, ByteBuffer messages, Appended outcome) {
+        append(partition, null, step, count, messages, outcome);
+    }
+
+    private void append(
+            QueueAddress partition,
+            @Nullable Stamp stamp,
+            @Nullable LinkStep step,
+            int count,
+            ByteBuffer messages,
+            Appended outcome) {
         GroupProducer producer = Objects.requireNonNull(byGroup.get(partition.group()));
         ClientProducer open = Objects.requireNonNull(producer.open);
         List<Publish.Section> section = List.of(new Publish.Section(partition.queue(), count, messages.remaining()));
         long sequence = open.nextSequence();
         producer.unanswered.put(sequence, outcome);
-        open.append(new Batch(Publish.ATOMIC, sequence, section, List.of(), messages.duplicate(), List.of(), stamp));
+        open.append(
+                new Batch(Publish.ATOMIC, sequence, section, List.of(), messages.duplicate(), List.of(), stamp, step));
     }
 }

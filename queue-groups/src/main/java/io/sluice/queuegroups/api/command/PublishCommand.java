@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Layout 4 adds {@link ShardCommand#FENCED}: each section ends with {@code u64 sessionState}. With
  * {@link ShardCommand#STAMPED}, the producer stamp follows the only section:
  * {@code u64 producerId, u32 epoch, u32 sequence, u8 leads}. Layout 5 adds {@link ShardCommand#UNCOMMITTED}. Layout 6
- * adds {@link ShardCommand#KEYED_DIGEST}: {@code u64 digest} follows the producer stamp.
+ * adds {@link ShardCommand#KEYED_DIGEST}: {@code u64 digest} follows the producer stamp. It also adds
+ * {@link ShardCommand#LINKED}: a {@link LinkStep} follows the only section.
  *
  * @param atomic flag 1: the machine stores all messages or none. Otherwise it stores those that fit, and rejects the
  *     rest
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param transaction flag 4, which requires flag 1: the whole command has a single sequence number
  * @param stamp the producer stamp of a Kafka batch, or null
  * @param keyedDigest the digest of a batch with a producer stamp in an encrypted entry; otherwise 0
+ * @param link moves the cursor of a link if the messages are stored, or null
  */
 public record PublishCommand(
         int epoch,
@@ -44,7 +46,8 @@ public record PublishCommand(
         ByteBuffer messages,
         @Nullable TransactionParts transaction,
         @Nullable Stamp stamp,
-        long keyedDigest)
+        long keyedDigest,
+        @Nullable LinkStep link)
         implements Payload {
 
     private static final int ATOMIC = 1;
@@ -93,7 +96,7 @@ public record PublishCommand(
             ByteBuffer messages,
             @Nullable TransactionParts transaction,
             @Nullable Stamp stamp) {
-        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, 0);
+        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, 0, null);
     }
 
     /** Creates a command without a producer stamp. */
@@ -171,6 +174,9 @@ public record PublishCommand(
 
     @Override
     public int layout() {
+        if (link != null) {
+            return FormatFeature.SHARING.since();
+        }
         if (keyedDigest != 0) {
             return FormatFeature.KEYED_DIGESTS.since();
         }
@@ -197,6 +203,7 @@ public record PublishCommand(
                 | (stamp == null ? 0 : ShardCommand.STAMPED)
                 | (stamp != null && stamp.transactional() ? ShardCommand.UNCOMMITTED : 0)
                 | (keyedDigest == 0 ? 0 : ShardCommand.KEYED_DIGEST)
+                | (link == null ? 0 : ShardCommand.LINKED)
                 | (isRouted() ? ROUTED : 0);
     }
 
@@ -231,6 +238,9 @@ public record PublishCommand(
         if (keyedDigest != 0) {
             out.i64(keyedDigest);
         }
+        if (link != null) {
+            link.write(out);
+        }
     }
 
     /**
@@ -241,7 +251,7 @@ public record PublishCommand(
     public ShardCommand withKeyedDigest(ShardCommand original, long digest) {
         ByteBuffer all = original.tail().hasRemaining() ? original.tail() : messages;
         ShardCommand made = new PublishCommand(
-                        epoch, firstSequence, atomic, sections, acks, all, transaction, stamp, digest)
+                        epoch, firstSequence, atomic, sections, acks, all, transaction, stamp, digest, link)
                 .from(original.tenantId(), original.groupId(), original.origin(), original.sender());
         return new ShardCommand(
                 made.type(),
@@ -301,8 +311,18 @@ public record PublishCommand(
         TransactionParts transaction = isTransaction(in.flags()) ? TransactionParts.read(in, sectionCount) : null;
         Stamp stamp = (in.flags() & ShardCommand.STAMPED) == 0 ? null : readStamp(in, sectionCount);
         long digest = (in.flags() & ShardCommand.KEYED_DIGEST) == 0 ? 0 : in.i64();
+        LinkStep link = (in.flags() & ShardCommand.LINKED) == 0 ? null : readLink(in, sectionCount);
         boolean atomic = (in.flags() & ATOMIC) != 0;
-        return new PublishCommand(epoch, firstSequence, atomic, sections, acks, in.rest(), transaction, stamp, digest);
+        return new PublishCommand(
+                epoch, firstSequence, atomic, sections, acks, in.rest(), transaction, stamp, digest, link);
+    }
+
+    private static LinkStep readLink(PayloadReader in, int sectionCount) {
+        if (sectionCount != 1
+                || (in.flags() & (ATOMIC | ACKS | TRANSACTION | ROUTED | ShardCommand.STAMPED)) != ATOMIC) {
+            throw in.malformed("it moves the cursor of a link, and is not one atomic batch for one queue");
+        }
+        return LinkStep.read(in);
     }
 
     private static Stamp readStamp(PayloadReader in, int sectionCount) {

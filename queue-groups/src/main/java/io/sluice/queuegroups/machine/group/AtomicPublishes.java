@@ -35,20 +35,20 @@ record AtomicPublishes(GroupContext context, Queues queues) {
 
     /**
      * Stores all parts and applies the acks, or rejects everything. All checks, summed over the parts, come first. The
-     * caller must finish the outcomes.
+     * caller must finish the outcomes. Returns whether the parts were stored.
      */
-    void storeAtomically(
+    boolean storeAtomically(
             ClientKey client, PulledAcks acks, List<Part> parts, CommandReader command, PublishOutcomes outcomes) {
         int count = parts.stream().mapToInt(Part::count).sum();
         if (!checkAcks(acks, parts, outcomes)) {
-            return;
+            return false;
         }
         if (parts.stream().anyMatch(part -> part.queue() == null)) {
             outcomes.reject(count, ErrorCode.NOT_FOUND, PublishIntake.NO_QUEUE);
-            return;
+            return false;
         }
         if (!checkAcceptable(parts, command, count, outcomes)) {
-            return;
+            return false;
         }
         AtomicMessages atomicMessages = new AtomicMessages(queues, command.entry());
         parts.forEach(part -> atomicMessages.add(Objects.requireNonNull(part.queue()), part.newRuns()));
@@ -62,6 +62,7 @@ record AtomicPublishes(GroupContext context, Queues queues) {
         } else {
             new PublishIntake(context, queues).rejectAsFull(shortage.queue(), count, shortage.ids(), outcomes);
         }
+        return shortage == null;
     }
 
     /**

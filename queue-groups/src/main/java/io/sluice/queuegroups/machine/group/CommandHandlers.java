@@ -32,6 +32,7 @@ final class CommandHandlers {
     private final DeclareCommands declarations;
     private final SubscriberCommands subscribers;
     private final PullCommands pulls;
+    private final LinkCursors linkCursors;
 
     /** The last epoch that was assigned to a producer or consumer. It is replicated state. */
     int lastEpoch;
@@ -51,8 +52,8 @@ final class CommandHandlers {
         this.temporaryQueues = temporaryQueues;
         this.releases = releases;
         this.queueCommands = queueCommands;
-        this.publisher =
-                new PublishCommands(context, queues, producers, sessionStates, forwarded, new IdempotentBatches(group));
+        this.linkCursors = group.linkCursors();
+        this.publisher = new PublishCommands(group);
         this.declarations = new DeclareCommands(context, queues, temporaryQueues, sessionStates, releases);
         this.subscribers = new SubscriberCommands(context, queues, consumers, sessionStates, temporaryQueues);
         this.pulls = new PullCommands(context, queues, sessionStates, temporaryQueues);
@@ -99,6 +100,7 @@ final class CommandHandlers {
             case PICK_MESSAGES -> queueCommands.pick(command);
             case RESTORE_MESSAGES -> restore().restoreMessages(command, area, firstOrdinal);
             case COUNT_READS -> queueCommands.countReads(command);
+            case MOVE_LINK_CURSOR -> linkCursors.move(command);
             case RESTORE_COUNTERS -> restore().restoreCounters(command);
             case RESTORE_PRODUCER -> lastEpoch = Math.max(lastEpoch, restore().restoreProducer(command));
             case EXPECT_LOCKOUT -> temporaryQueues.expectLockout(command);

@@ -24,6 +24,9 @@ public final class GroupCodec {
     /** The bit that is set if the group has state of Kafka transactions. */
     private static final int HAS_TRANSACTIONS = 8;
 
+    /** The bit that is set if the group has cursors of links. */
+    private static final int HAS_LINK_CURSORS = 16;
+
     private GroupCodec() {}
 
     /** Writes the group into a snapshot of its shard. */
@@ -59,6 +62,7 @@ public final class GroupCodec {
         out.u8((group.deleted() ? DELETED : 0)
                 | (queues.softDeleted().isEmpty() ? 0 : HAS_SOFT_DELETED)
                 | (transactions == null ? 0 : HAS_TRANSACTIONS)
+                | (group.linkCursors().isEmpty() ? 0 : HAS_LINK_CURSORS)
                 | (group.producers().sequences.isEmpty() ? 0 : HAS_BATCH_HISTORIES));
         if (!queues.softDeleted().isEmpty()) {
             queues.softDeleted().write(out);
@@ -78,6 +82,9 @@ public final class GroupCodec {
         }
         if (transactions != null) {
             transactions.write(out);
+        }
+        if (!group.linkCursors().isEmpty()) {
+            group.linkCursors().write(out);
         }
     }
 
@@ -110,6 +117,9 @@ public final class GroupCodec {
         }
         if ((flags & HAS_TRANSACTIONS) != 0) {
             group.getOrCreateTransactions().read(in);
+        }
+        if ((flags & HAS_LINK_CURSORS) != 0) {
+            group.linkCursors().read(in);
         }
         group.releases().read(in);
         group.footprint().recountSoftDeleted();

@@ -48,6 +48,7 @@ public final class GroupFootprint {
                 + queues.exchanges().heapBytes()
                 + queues.policies().heapBytes()
                 + temporaryQueues.heapBytes()
+                + group.linkCursors().heapBytes()
                 + group.handlers().declarations().heapBytes()
                 + queues.deduplication().heapBytes();
         GroupTransactions transactions = group.transactions();

@@ -50,6 +50,7 @@ public final class GroupMachine {
     private final Producers producers;
     private final ForwardedPublishes forwarded;
     private final Consumers consumers;
+    private final LinkCursors linkCursors;
     private final PendingReleases releases;
     private final QueueCommands queueCommands;
     private final TemporaryQueues temporaryQueues;
@@ -91,6 +92,7 @@ public final class GroupMachine {
         this.producers = new Producers(context, this::isStopped);
         this.forwarded = new ForwardedPublishes(context, queues, producers);
         this.consumers = new Consumers(context, queues);
+        this.linkCursors = new LinkCursors(context, queues);
         this.releases = new PendingReleases(context.ledger());
         this.queueCommands = new QueueCommands(context, queues, consumers, releases);
         this.temporaryQueues = new TemporaryQueues(context, queues, queueCommands::close);
@@ -185,6 +187,10 @@ public final class GroupMachine {
 
     public Consumers consumers() {
         return consumers;
+    }
+
+    public LinkCursors linkCursors() {
+        return linkCursors;
     }
 
     /**
@@ -377,6 +383,7 @@ public final class GroupMachine {
             deleted = true;
             queueCommands.closeSome(new WorkBudget(context.limits().tickWorkCount()));
             producers.clear();
+            linkCursors.clear();
             transactions = null;
         }
     }
@@ -462,6 +469,7 @@ public final class GroupMachine {
         queues.outboxes().releaseAll(releases);
         consumers.clear();
         producers.clear();
+        linkCursors.clear();
         transactions = null;
         dispatchAndSchedule();
     }

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.LinkCursor;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.PolicyPage;
@@ -254,6 +255,14 @@ public final class GroupQueries {
     public @Nullable StreamProducers producers(StreamProducers.Query query) {
         GroupMachine group = groups.find(query.groupId());
         return group == null || group.movedAway() ? null : new ProducerPages(group).page(query);
+    }
+
+    /** Returns the cursor of a link, or null if the group is not in this shard. */
+    public @Nullable LinkCursor linkCursor(LinkCursor.Query query) {
+        GroupMachine group = groups.find(query.groupId());
+        return group == null || group.deleted()
+                ? null
+                : group.linkCursors().find(query.linkId(), query.slot(), query.partition());
     }
 
     /** Returns a counter that increases whenever a group is added to the shard. It is not replicated state. */

@@ -6,6 +6,7 @@ import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.LinkStep;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
@@ -42,20 +43,16 @@ final class PublishCommands {
     private final SessionStates sessionStates;
     private final IdempotentBatches batches;
     private final ForwardedPublishes forwarded;
+    private final LinkCursors linkCursors;
 
-    PublishCommands(
-            GroupContext context,
-            Queues queues,
-            Producers producers,
-            SessionStates sessionStates,
-            ForwardedPublishes forwarded,
-            IdempotentBatches batches) {
-        this.forwarded = forwarded;
-        this.sessionStates = sessionStates;
-        this.context = context;
-        this.queues = queues;
-        this.producers = producers;
-        this.batches = batches;
+    PublishCommands(GroupMachine group) {
+        this.context = group.context();
+        this.queues = group.queues();
+        this.producers = group.producers();
+        this.sessionStates = group.sessionStates();
+        this.forwarded = group.forwarded();
+        this.linkCursors = group.linkCursors();
+        this.batches = new IdempotentBatches(group);
     }
 
     /**
@@ -127,6 +124,7 @@ final class PublishCommands {
             PublishOutcomes outcomes) {
         ClientKey client = ClientKey.of(command);
         Stamp stamp = publish.stamp();
+        LinkStep link = publish.link();
         int count = parts.stream().mapToInt(Part::count).sum();
         RoutingBudget budget = new RoutingBudget(context, publish.atomic());
         PublishIntake intake = new PublishIntake(context, queues);
@@ -134,6 +132,8 @@ final class PublishCommands {
         int postponed = intake.evaluateSelectors(parts, command.entry(), budget);
         if (publish.atomic() && postponed > 0) {
             outcomes.overBudget(count, budget);
+        } else if (link != null) {
+            storeForLink(command, link, parts, outcomes);
         } else if (stamp != null) {
             long digest = producers.sequences.digestOf(publish, command.entry());
             batches.append(parts.get(0), stamp, digest, command.entry(), outcomes);
@@ -145,6 +145,21 @@ final class PublishCommands {
             outcomes.postpone(postponed);
         }
         outcomes.finish();
+    }
+
+    /** Stores the batch of a link and moves its cursor, or does neither. */
+    private void storeForLink(CommandReader command, LinkStep step, List<Part> parts, PublishOutcomes outcomes) {
+        Queue queue = parts.get(0).queue();
+        // The gateway finds the queue by its name, which another queue may have taken.
+        String conflict = queue != null && queue.definition().queueId() != step.queueId()
+                ? "the target queue of the link was replaced"
+                : linkCursors.conflict(step);
+        if (conflict != null) {
+            outcomes.reject(parts.get(0).count(), ErrorCode.CONFLICT, conflict);
+        } else if (new AtomicPublishes(context, queues)
+                .storeAtomically(ClientKey.of(command), PulledAcks.NONE, parts, command, outcomes)) {
+            linkCursors.take(step);
+        }
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.sluice.queuegroups.shard.read;
 
+import io.sluice.queuegroups.api.LinkRead;
 import io.sluice.queuegroups.api.StreamPage;
 import io.sluice.queuegroups.api.StreamPage.Part;
 import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.StreamRead.Cursor;
+import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.machine.StreamLookup;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
@@ -55,6 +57,24 @@ public final class StreamReads {
 
     /** Fails if this replica does not lead, or cannot read the messages. */
     public Future<StreamPage> answer(StreamRead request) {
+        return answer(request, request.tenantId());
+    }
+
+    /** As {@link #answer(StreamRead)}. Also fails unless the link's offer covers all streams of the request now. */
+    public Future<StreamPage> answer(LinkRead linked, TenantLookup tenants) {
+        StreamRead request = linked.read();
+        LinkRead.Grant grant = tenants.grantOf(request.tenantId(), linked.linkId());
+        return grant != null
+                        && Set.copyOf(grant.queueIds())
+                                .containsAll(request.cursors().stream()
+                                        .map(Cursor::queueId)
+                                        .toList())
+                ? answer(request, grant.ownerId())
+                : Future.failedFuture("the link has no offer for this stream");
+    }
+
+    /** @param ownerId the tenant that has the streams. The tenant of the request pays for the read */
+    private Future<StreamPage> answer(StreamRead request, long ownerId) {
         ClientKey reader = new ClientKey(request.origin(), request.reader());
         recent.note(request);
         Wait earlier = byReader.get(reader);
@@ -66,27 +86,27 @@ public final class StreamReads {
         Future<StreamPage> page = switch (request.kind()) {
             case LOOK ->
                 request.waitMs() > 0
-                        ? new Wait(reader, request).begin()
-                        : lookUp(request).map(found -> new StreamPage(found.parts()));
+                        ? new Wait(reader, request, ownerId).begin()
+                        : lookUp(request, ownerId).map(found -> new StreamPage(found.parts()));
             case READ, READ_AHEAD ->
-                lookUp(request).compose(found -> here(new PageLoad(found, host::nowMs).from(messages)));
+                lookUp(request, ownerId).compose(found -> here(new PageLoad(found, host::nowMs).from(messages)));
             case SEARCH ->
-                lookUpProven(request).compose(found -> here(new TimeScan(found, host::nowMs).from(messages)));
+                lookUpProven(request, ownerId).compose(found -> here(new TimeScan(found, host::nowMs).from(messages)));
         };
         return page.onComplete(done -> host.charge(request.tenantId(), -heapBytes));
     }
 
-    private Future<StreamLookup> lookUp(StreamRead request) {
-        return lookUpOnce(request)
-                .compose(found -> isBeyondEnd(found) ? lookUpProven(request) : Future.succeededFuture(found));
+    private Future<StreamLookup> lookUp(StreamRead request, long ownerId) {
+        return lookUpOnce(request, ownerId)
+                .compose(found -> isBeyondEnd(found) ? lookUpProven(request, ownerId) : Future.succeededFuture(found));
     }
 
-    private Future<StreamLookup> lookUpProven(StreamRead request) {
-        return proof.prove().compose(proven -> lookUpOnce(request));
+    private Future<StreamLookup> lookUpProven(StreamRead request, long ownerId) {
+        return proof.prove().compose(proven -> lookUpOnce(request, ownerId));
     }
 
-    private Future<StreamLookup> lookUpOnce(StreamRead request) {
-        StreamLookup lookup = new StreamLookup(request, watcher);
+    private Future<StreamLookup> lookUpOnce(StreamRead request, long ownerId) {
+        StreamLookup lookup = new StreamLookup(request, ownerId, watcher);
         return host.leads() ? turns.run(lookup).map(lookup) : Future.failedFuture("the shard does not lead here");
     }
 
@@ -114,6 +134,7 @@ public final class StreamReads {
     private final class Wait {
         private final ClientKey reader;
         private final StreamRead request;
+        private final long ownerId;
         private final Promise<StreamPage> reply = Promise.promise();
         private Runnable cancelTimer = () -> {};
         private @Nullable StreamPage last;
@@ -121,7 +142,8 @@ public final class StreamReads {
         private boolean outdated;
         private boolean over;
 
-        Wait(ClientKey reader, StreamRead request) {
+        Wait(ClientKey reader, StreamRead request, long ownerId) {
+            this.ownerId = ownerId;
             this.reader = reader;
             this.request = request;
         }
@@ -142,7 +164,7 @@ public final class StreamReads {
             outdated = busy;
             if (!busy && !over) {
                 busy = true;
-                lookUp(request).onComplete(this::looked);
+                lookUp(request, ownerId).onComplete(this::looked);
             }
         }
 

@@ -71,6 +71,8 @@ final class CommandHeapTest {
                     SUSPEND_GROUP,
                     GRANT_UNACKED,
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
+            case MOVE_LINK_CURSOR ->
+                "A group has one cursor for each slot of a link and partition. StateHeapTest measures them.";
             case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, TIME_OUT, GATEWAY_LOST, TICK, FAN_OUT ->
                 "It delivers or returns stored messages, within UnsettledRunLimit. StateHeapTest measures those.";
             case REDRIVE, PICK_MESSAGES, RELOCATE, SORT_LANES, DROP ->

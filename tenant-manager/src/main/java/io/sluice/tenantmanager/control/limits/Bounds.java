@@ -16,6 +16,8 @@ public final class Bounds {
 
     public static final int GROUPS_PER_TENANT = 1_000;
     public static final int QUEUES_PER_TENANT = 10_000;
+    public static final int OFFERS_PER_TENANT = 100;
+    public static final int LINKS_PER_TENANT = 100;
     public static final int LABELS_PER_QUEUE = 100;
     public static final int LABEL_CHARS_PER_QUEUE = 32_768;
     public static final int LABEL_CHARS_PER_TENANT = 1_000_000;

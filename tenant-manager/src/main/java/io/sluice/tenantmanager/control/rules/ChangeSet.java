@@ -14,6 +14,7 @@ import io.sluice.tenantmanager.control.identity.Identities;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.Placements;
 import io.sluice.tenantmanager.control.placement.ShardTask;
+import io.sluice.tenantmanager.control.shares.TenantShares;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.Encryption;
@@ -24,6 +25,7 @@ import io.sluice.tenantmanager.control.tenants.StagedTenant;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,11 @@ public final class ChangeSet {
 
     final List<Consumer<Offboarding>> offboarding = new ArrayList<>();
     final List<ShardTask> tasks = new ArrayList<>();
+    /** The offers and links that tenants have afterwards, by tenant id. */
+    final Map<Long, TenantShares> shares = new LinkedHashMap<>();
+    /** Audit records for another tenant that the command concerns. */
+    public final List<ControlCommand.Note> notices = new ArrayList<>();
+
     public final Set<Long> droppedTasks = new LinkedHashSet<>();
     final Set<Long> touchedGroups = new LinkedHashSet<>();
     final List<Change> changes = new ArrayList<>();
@@ -281,6 +288,8 @@ public final class ChangeSet {
         if (placed > 0) {
             state.placed(placed);
         }
+        shares.forEach(state.shares()::put);
+        ShareUpkeep.follow(this);
     }
 
     public ControlResult.Done done() {

@@ -11,6 +11,8 @@ import io.sluice.tenantmanager.control.limits.LimitSettings;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.Placements;
 import io.sluice.tenantmanager.control.placement.ShardTask;
+import io.sluice.tenantmanager.control.shares.Shares;
+import io.sluice.tenantmanager.control.shares.TenantShares;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.Encryption;
@@ -44,11 +46,13 @@ public final class ControlState {
     /** The names of tenants, by the ids of their groups. */
     private final Map<Long, String> owners = new ConcurrentHashMap<>();
 
+    private final Map<Long, TenantRecord> byId = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<String, Plan> plans = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, ShardTask> tasks = new ConcurrentSkipListMap<>();
     private final AuditLog audit = new AuditLog();
     private final UsageIndex usage = new UsageIndex();
     private final Offboarding offboarding = new Offboarding();
+    private final Shares shares = new Shares();
     private volatile Counters counters = new Counters(0, 0, 0, 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
     private volatile Placements placements = Placements.NONE;
@@ -77,6 +81,15 @@ public final class ControlState {
 
     public @Nullable TenantRecord tenant(String name) {
         return tenants.get(name);
+    }
+
+    /** Returns null if the tenant is deleted. */
+    public @Nullable TenantRecord tenant(long id) {
+        return byId.get(id);
+    }
+
+    public Shares shares() {
+        return shares;
     }
 
     /** The tenant that has this group now. */
@@ -235,6 +248,10 @@ public final class ControlState {
 
     public void put(TenantRecord tenant) {
         TenantRecord before = tenants.put(tenant.name(), tenant);
+        if (before != null && before.id() != tenant.id()) {
+            byId.remove(before.id());
+        }
+        byId.put(tenant.id(), tenant);
         Set<Long> groupIds = new HashSet<>();
         tenant.groups().values().forEach(group -> groupIds.add(group.id()));
         groupIds.forEach(id -> owners.put(id, tenant.name()));
@@ -250,6 +267,7 @@ public final class ControlState {
     public void removeTenant(String name) {
         TenantRecord removed = tenants.remove(name);
         if (removed != null) {
+            byId.remove(removed.id());
             accounts.remove(removed.account());
             removed.groups().values().forEach(group -> owners.remove(group.id(), name));
         }
@@ -334,7 +352,8 @@ public final class ControlState {
                 lastBackup,
                 usage.image(),
                 revokedCertificates.isEmpty() ? null : revokedCertificates,
-                hasUsedCompression ? Boolean.TRUE : null);
+                hasUsedCompression ? Boolean.TRUE : null,
+                shares.image());
     }
 
     public void load(Image image) {
@@ -342,6 +361,7 @@ public final class ControlState {
         counters = image.counters();
         usage.load(image.usage());
         tenants.clear();
+        byId.clear();
         owners.clear();
         accounts.clear();
         plans.clear();
@@ -351,6 +371,7 @@ public final class ControlState {
         image.tasks().forEach(this::put);
         audit.load(image.audit());
         offboarding.load(image.offboarding());
+        shares.load(image.shares());
         cluster = image.cluster();
         imports = Objects.requireNonNullElse(image.imports(), List.of());
         lastBackup = image.lastBackup();
@@ -377,7 +398,8 @@ public final class ControlState {
             @Nullable RecordBackup lastBackup,
             @Nullable Map<Long, long[]> usage,
             @Nullable List<String> revokedCertificates,
-            @Nullable Boolean hasUsedCompression) {}
+            @Nullable Boolean hasUsedCompression,
+            @Nullable Map<Long, TenantShares> shares) {}
 
     /** Checks what always holds. @throws IllegalStateException with what does not */
     public void verify() {
@@ -402,6 +424,7 @@ public final class ControlState {
                 .keys()
                 .all()
                 .forEach(kept -> check(ids.contains(kept.tenantId()), "tenant of kept key " + kept.id()));
+        shares.all().keySet().forEach(id -> check(ids.contains(id), "tenant of offers or links: " + id));
         for (DeletedItem item : offboarding.items().all()) {
             check(ids.contains(item.tenantId()), "deleted " + item.describe() + " has no tenant");
             item.parts().stream()

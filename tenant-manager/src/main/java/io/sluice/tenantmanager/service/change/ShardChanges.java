@@ -10,6 +10,8 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.EndSessionStateCommand;
 import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
+import io.sluice.queuegroups.api.command.LinkStep;
+import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TransactCommand;
@@ -200,6 +202,33 @@ public final class ShardChanges {
                                 .map(known -> known.contains(true)
                                         ? DirectResult.CHANGED
                                         : DirectResult.of(noSubscription(address, name)))));
+    }
+
+    /**
+     * Moves a link past a message that its target refuses.
+     *
+     * @param target the partition that the step names
+     */
+    public ChangeOrder skip(TenantRecord reader, String link, QueuePart target, LinkStep step) {
+        String message = "offset " + (step.next() - 1) + " of partition " + step.partition();
+        ShardCommand move = new MoveLinkCursorCommand(step)
+                .forGroup(reader.id(), target.group().id());
+        return new Direct(
+                new Note("skip message", reader.name() + ":" + link, message),
+                managing(List.of(target)),
+                null,
+                null,
+                answered(
+                        target.group(),
+                        () -> PartitionCalls.withTimeout(
+                                        target.group(),
+                                        shards.tell(target.group().shard(), move))
+                                .map(refusal -> refusal.isEmpty()
+                                        ? DirectResult.CHANGED
+                                        : DirectResult.of(Refused.conflict(
+                                                "offset",
+                                                message + " was not skipped: "
+                                                        + refusal.get().message())))));
     }
 
     /** Moves a subscription of a stream. */

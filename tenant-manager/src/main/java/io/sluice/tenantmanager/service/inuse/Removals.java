@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
+import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
@@ -69,6 +70,8 @@ public final class Removals {
         TenantRecord tenant = control.state().tenant(name);
         if (tenant == null || !(result instanceof ControlResult.Done done)) {
             return Removal.nothing(name);
+        } else if (command instanceof ShareCommand share) {
+            return sharesOf(tenant).of(share);
         } else if (command instanceof ControlCommand.DeleteTenant
                 || command instanceof OffboardingCommand.RetireTenant) {
             return ofTenant(tenant);
@@ -115,6 +118,10 @@ public final class Removals {
         return new Removal(tenant.name(), item, requester -> look.apply(item).get());
     }
 
+    private ShareUses sharesOf(TenantRecord tenant) {
+        return new ShareUses(control.state().shares(), tenant);
+    }
+
     private Removal ofTenant(TenantRecord tenant) {
         String item = ItemNames.of("tenant", tenant.name());
         String subject = "tenant " + tenant.name();
@@ -129,6 +136,7 @@ public final class Removals {
                 tenant.name(),
                 item,
                 requester -> ShardUseSearch.firstOf(List.of(
+                                sharesOf(tenant).ofDeletion(item, subject, any -> true),
                                 shards.ofGroups(tenant, tenant.groups().values(), subject, item),
                                 () -> ofAccess(tenant, losses, requester)
                                         .map(uses -> uses.stream().limit(1).toList())))
@@ -139,7 +147,13 @@ public final class Removals {
         return removal(
                 tenant,
                 ItemNames.group(tenant.name(), group),
-                item -> shards.ofGroups(tenant, tenant.withSiblings(group), "group " + group, item));
+                item -> ShardUseSearch.firstOf(List.of(
+                        sharesOf(tenant)
+                                .ofDeletion(
+                                        item,
+                                        "group " + group,
+                                        shared -> shared.group().equals(group)),
+                        shards.ofGroups(tenant, tenant.withSiblings(group), "group " + group, item))));
     }
 
     private Removal ofQueue(TenantRecord tenant, String group, String queue, boolean deletes) {
@@ -151,6 +165,11 @@ public final class Removals {
                     QueuePart home = parts.get(0);
                     return deletes
                             ? ShardUseSearch.firstOf(List.of(
+                                    sharesOf(tenant)
+                                            .ofDeletion(
+                                                    item,
+                                                    "queue " + group + "/" + queue,
+                                                    shared -> shared.isNamed(group, queue)),
                                     own,
                                     shards.ofSources(
                                             tenant,

@@ -18,6 +18,7 @@ import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
+import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
 import io.sluice.tenantmanager.control.rules.KeepingRules;
@@ -63,6 +64,8 @@ public record ChangePermissions(ControlState state, boolean force) {
             return ofItems(tenant, erase.ids(), item -> deniedItem(key, tenant, item));
         } else if (command instanceof KeptKeyCommand kept) {
             return ofKeptKeys(key, tenant, kept);
+        } else if (command instanceof ShareCommand share) {
+            return Refused.forbidden(ShareAccess.denied(key, state.shares().of(tenant.id()), share));
         }
         return Refused.forbidden(ofQueues(key, tenant, command));
     }

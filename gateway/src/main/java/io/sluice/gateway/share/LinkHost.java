@@ -1,0 +1,52 @@
+package io.sluice.gateway.share;
+
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.metrics.Event;
+import io.sluice.metrics.Events;
+import io.sluice.queuegroups.api.ShardRouter;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.LinkView;
+import io.sluice.tenantmanager.api.TenantView;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the links of one event loop use. <em>Confined to:</em> that event loop.
+ *
+ * @param wallMs the time that people see
+ */
+public record LinkHost(LoopServices loop, Directory directory, ShardRouter router, Events events, LongSupplier wallMs) {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkHost.class);
+
+    long nowMs() {
+        return Math.floorDiv(loop.timers().nowNs(), 1_000_000);
+    }
+
+    void reportGap(LinkView link, long count) {
+        String cause = " could not copy some messages: they were removed before it reached them, or its offer did not"
+                + " cover them. A longer retention of the stream gives a link more time.";
+        report(Event.Kind.LINK_GAP, link, cause, cause, count);
+    }
+
+    /** The owner does not learn the reason, which may name the reader's queues and limits. */
+    void reportStall(LinkView link, String reason) {
+        report(Event.Kind.LINK_STALLED, link, " is stalled: " + reason + ".", " is stalled.", 1);
+    }
+
+    private void report(Event.Kind kind, LinkView link, String forReader, String forOwner, long count) {
+        TenantView reader = directory.tenant(link.readerId());
+        TenantView owner = directory.tenant(link.ownerId());
+        if (reader == null) {
+            return;
+        }
+        String text = "The link from " + link.name() + forReader;
+        if (events.happened(kind, reader.name(), link.name(), text, count)) {
+            LOG.info("tenant {}: {}", reader.name(), text);
+        }
+        if (owner != null) {
+            String subject = link.name() + " to " + reader.name();
+            events.happened(kind, owner.name(), subject, "The link from " + subject + forOwner, count);
+        }
+    }
+}

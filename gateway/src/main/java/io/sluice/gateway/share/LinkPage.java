@@ -1,0 +1,131 @@
+package io.sluice.gateway.share;
+
+import io.sluice.gateway.session.consumer.DeliveryRuns;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.protocol.KeyFilter;
+import io.sluice.protocol.MessageFormat;
+import it.unimi.dsi.fastutil.longs.LongArrayList;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the messages of one read that pass the offer's filter.
+ *
+ * <p><em>Confined to:</em> one thread at a time.
+ */
+final class LinkPage implements StreamReader.Sink {
+    private final @Nullable List<String> filterWords;
+    private final Map<Long, Portion> byQueueId = new HashMap<>();
+
+    /** The messages of one partition, of which those before {@link #first} are copied. */
+    static final class Portion {
+        private final List<ByteBuffer> ranges = new ArrayList<>();
+        private final LongArrayList offsets = new LongArrayList();
+        private ByteBuffer messages = ByteBuffer.allocate(0);
+        private int first;
+
+        /** The offset after the last message that was read, whether that passed the filter or not. */
+        private long endOffset;
+
+        int count() {
+            return offsets.size() - first;
+        }
+
+        int heldBytes() {
+            return messages.capacity() + Long.BYTES * offsets.size();
+        }
+
+        /** Returns the offset at which the link continues after so many more messages. */
+        long offsetAfter(int count) {
+            return count < count() ? offsets.getLong(first + count) : endOffset;
+        }
+
+        /** Returns how many of the next messages fit the limits; at least one. */
+        int countWithin(long maxCount, long maxBytes) {
+            int count = 1;
+            int at = messages.position() + MessageFormat.sizeBytes(messages, messages.position());
+            while (count < Math.min(maxCount, count())) {
+                at += MessageFormat.sizeBytes(messages, at);
+                if (at - messages.position() > maxBytes) {
+                    break;
+                }
+                count++;
+            }
+            return count;
+        }
+
+        ByteBuffer next(int count) {
+            int from = messages.position();
+            return messages.slice(from, DeliveryRuns.skip(messages, from, count) - from);
+        }
+
+        void remove(int count) {
+            messages.position(DeliveryRuns.skip(messages, messages.position(), count));
+            first += count;
+        }
+
+        /** The ranges are views of log entries, which they would keep in memory. */
+        private void copyRanges() {
+            messages = ByteBuffer.allocate(
+                    ranges.stream().mapToInt(ByteBuffer::remaining).sum());
+            ranges.forEach(messages::put);
+            ranges.clear();
+            messages.flip();
+        }
+    }
+
+    LinkPage(String filter) {
+        this.filterWords = filter.equals(KeyFilter.ALL) ? null : KeyFilter.words(filter);
+    }
+
+    /** Returns null if nothing was read of that partition. */
+    @Nullable
+    Portion of(long queueId) {
+        return byQueueId.get(queueId);
+    }
+
+    @Override
+    public void expect(int bytes) {
+        // The filter decides how many bytes are needed.
+    }
+
+    @Override
+    public int take(StreamReader.From stream, long offset, long publishedMs, ByteBuffer messages) {
+        Portion portion = byQueueId.computeIfAbsent(stream.queueId(), any -> new Portion());
+        int count = 0;
+        int rangeStart = 0;
+        for (int at = 0; at < messages.limit(); count++) {
+            int next = at + MessageFormat.sizeBytes(messages, at);
+            if (filterWords == null || KeyFilter.matches(filterWords, MessageFormat.key(messages, at))) {
+                portion.offsets.add(offset + count);
+            } else {
+                addRange(portion, messages, rangeStart, at);
+                rangeStart = next;
+            }
+            at = next;
+        }
+        addRange(portion, messages, rangeStart, messages.limit());
+        portion.endOffset = offset + count;
+        return count;
+    }
+
+    private static void addRange(Portion portion, ByteBuffer messages, int from, int to) {
+        if (from < to) {
+            portion.ranges.add(messages.slice(from, to - from));
+        }
+    }
+
+    @Override
+    public void end() {
+        byQueueId.values().forEach(Portion::copyRanges);
+    }
+
+    @Override
+    public void drop() {
+        byQueueId.clear();
+    }
+}

@@ -1,0 +1,291 @@
+package io.sluice.gateway.share;
+
+import io.sluice.gateway.spi.BatchThrottle;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.session.AdapterAppender;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.LinkCursor;
+import io.sluice.queuegroups.api.command.LinkStep;
+import io.sluice.tenantmanager.api.LinkView;
+import io.sluice.tenantmanager.spi.LinkStatus;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies one partition of a link's source. It loads the stored cursor, gets the messages behind it from a poll, and
+ * appends them in batches that move the cursor. After any failure, it drops its messages, pauses, and loads the cursor
+ * again.
+ *
+ * <p><em>Invariants:</em> at most one step is under way. Between the stored cursor and {@link #position}, the source has
+ * no message that the link must still copy. <em>Confined to:</em> one event loop.
+ */
+final class LinkPartition implements AdapterAppender.Appended {
+    /** How long the cursor may stay behind messages that the filter excludes. */
+    private static final long MOVE_EVERY_MS = 5_000;
+
+    private static final long MIN_PAUSE_MS = 50;
+    private static final long MAX_PAUSE_MS = 5_000;
+    private static final int MAX_BATCH_COUNT = 1 << 16;
+    private static final String SOURCE_AWAY = "the source does not respond: the link continues when it does";
+
+    private enum Phase {
+        /** It pauses, loads its cursor, or waits for the outcome of a step. */
+        BUSY,
+        READABLE,
+        POLLED,
+        /** It has messages, and waits for credit and rates. */
+        SENDABLE
+    }
+
+    final int number;
+    final StallClock stall;
+
+    private final LinkSession session;
+    private final LinkView.SourcePartition source;
+    private Phase phase = Phase.BUSY;
+    private @Nullable LinkCursor cursor;
+    private long position;
+
+    /** The offsets between the stored cursor and the position that the link could not copy. */
+    private long missed;
+
+    private long endOffset;
+    private long lookedMs;
+    private long movedMs;
+    private LinkPage.@Nullable Portion held;
+    private BatchThrottle.Claim claim = new BatchThrottle.Claim();
+    private @Nullable LinkStep sent;
+    private int sentCount;
+    private int maxCount = MAX_BATCH_COUNT;
+    private long pauseMs;
+
+    /** The offset of the message that the target has refused by itself, or 0. */
+    private long refusedOffset;
+
+    LinkPartition(LinkSession session, int number, LinkView.SourcePartition source) {
+        this.session = session;
+        this.number = number;
+        this.source = source;
+        this.stall = new StallClock(session.nowMs());
+        this.movedMs = session.nowMs();
+    }
+
+    void load() {
+        LinkTarget target = session.target(number);
+        if (target == null) {
+            // A partition without a target has no cursor either. It is stalled only once it has messages.
+            loaded(cursor == null ? LinkCursor.NONE : cursor);
+        } else {
+            session.onLoop(
+                    session.cursorOf(target, number),
+                    this::loaded,
+                    cause -> pause("the target queue does not respond: the link continues when it does"));
+        }
+    }
+
+    private void loaded(LinkCursor stored) {
+        if (cursor == null || cursor.next() != stored.next()) {
+            position = stored.next() == 0 ? source.start() : stored.next();
+            missed = 0;
+            refusedOffset = 0;
+            skipTo(source.floor());
+        }
+        cursor = stored;
+        phase = Phase.READABLE;
+        session.proceedSoon();
+    }
+
+    private void skipTo(long offset) {
+        missed += Math.max(0, offset - position);
+        position = Math.max(position, offset);
+    }
+
+    boolean isReadable() {
+        return phase == Phase.READABLE;
+    }
+
+    boolean isCopying() {
+        return held != null;
+    }
+
+    /** Begins a poll. A partition whose batches were refused reads little, since it may have to drop it again. */
+    StreamReader.From poll(int pageBytes) {
+        phase = Phase.POLLED;
+        return new StreamReader.From(session.source(number), source.queueId(), position, maxCount == 1 ? 1 : pageBytes);
+    }
+
+    void polled(StreamReader.Place place, @Nullable LinkPage page) {
+        phase = Phase.READABLE;
+        if (place.status() != StreamReader.Status.OK && place.status() != StreamReader.Status.OUT_OF_RANGE) {
+            pause(SOURCE_AWAY);
+            return;
+        } else if (position > place.endOffset()) {
+            pause("the source has lost messages that the link has passed: remove the link, and accept the offer again");
+            return;
+        }
+        endOffset = place.stableOffset();
+        lookedMs = session.wallMs();
+        long before = position;
+        LinkPage.Portion read = page == null ? null : page.of(source.queueId());
+        if (read != null) {
+            position = read.offsetAfter(0);
+        } else if (place.status() == StreamReader.Status.OK) {
+            // Compaction and aborted transactions leave offsets without a message.
+            position = Math.max(position, place.offset());
+        } else {
+            skipTo(place.firstOffset());
+        }
+        if (read != null && read.count() > 0) {
+            hold(read);
+            phase = Phase.SENDABLE;
+        } else {
+            passedWithoutMessages(position > before);
+        }
+    }
+
+    private void passedWithoutMessages(boolean advanced) {
+        if (advanced || position >= endOffset) {
+            progressed();
+        }
+        long stored = Objects.requireNonNull(cursor).next();
+        boolean due = missed > 0 || session.nowMs() - movedMs >= MOVE_EVERY_MS;
+        LinkTarget target = due && position > (stored == 0 ? source.start() : stored) ? session.target(number) : null;
+        if (target != null) {
+            LinkStep step = begin(target, position, 0);
+            session.onLoop(session.move(target, step), moved -> storedWithoutOffset(), cause -> pause(null));
+        }
+    }
+
+    private LinkStep begin(LinkTarget target, long next, int count) {
+        LinkView link = session.link;
+        long expected = Objects.requireNonNull(cursor).next();
+        LinkStep step = new LinkStep(link.id(), link.slot(), target.queueId(), number, expected, next, missed);
+        sent = step;
+        sentCount = count;
+        phase = Phase.BUSY;
+        return step;
+    }
+
+    /** Appends the next batch if there is one, and if credit and rates allow it. Returns whether it did. */
+    boolean trySend(AdapterAppender appender) {
+        LinkPage.Portion messages = held;
+        if (phase != Phase.SENDABLE || messages == null) {
+            return false;
+        }
+        LinkTarget target = session.target(number);
+        if (target == null) {
+            pause(session.missingTarget(number));
+            return false;
+        }
+        ClientConnection.BatchRoom room = session.batchRoom(target);
+        int count = messages.countWithin(Math.min(maxCount, room.count()), room.bytes());
+        ByteBuffer batch = messages.next(count);
+        // The call may fail to open a producer, and so pause this partition.
+        if (!appender.isReady(target.address(), claim, count, batch.remaining()) || phase != Phase.SENDABLE) {
+            return false;
+        }
+        claim = new BatchThrottle.Claim();
+        appender.append(target.address(), begin(target, messages.offsetAfter(count), count), count, batch, this);
+        return true;
+    }
+
+    @Override
+    public void stored(long firstOffset) {
+        storedWithoutOffset();
+    }
+
+    @Override
+    public void storedWithoutOffset() {
+        LinkStep step = Objects.requireNonNull(sent);
+        LinkCursor before = Objects.requireNonNull(cursor);
+        cursor = new LinkCursor(
+                step.next(), before.missed() + step.missed(), step.missed() > 0 ? session.wallMs() : before.missedMs());
+        if (step.missed() > 0) {
+            session.reportGap(step.missed());
+        }
+        position = step.next();
+        missed = 0;
+        movedMs = session.nowMs();
+        progressed();
+        if (held != null) {
+            held.remove(sentCount);
+            maxCount = Math.min(MAX_BATCH_COUNT, 2 * maxCount);
+            if (held.count() == 0) {
+                hold(null);
+            }
+        }
+        phase = held == null ? Phase.READABLE : Phase.SENDABLE;
+        session.proceedSoon();
+    }
+
+    private void progressed() {
+        stall.progressed(session.nowMs());
+        pauseMs = 0;
+        refusedOffset = 0;
+    }
+
+    /** Halves a batch that the target does not take, until the message at fault is alone. */
+    @Override
+    public void refused(Refusal refusal) {
+        boolean ofMessages = switch (refusal.code) {
+            case UNAVAILABLE, INTERNAL, CONFLICT, NOT_FOUND -> false;
+            default -> true;
+        };
+        maxCount = ofMessages ? Math.max(1, sentCount / 2) : maxCount;
+        if (ofMessages && sentCount > 1) {
+            phase = Phase.SENDABLE;
+            session.proceedSoon();
+        } else if (ofMessages) {
+            refusedOffset = position;
+            pause("the target refuses the message at offset " + position + " of partition " + number + " ("
+                    + refusal.reason + "): remove the cause, or skip the message");
+        } else {
+            pause(refusal.code == ErrorCode.CONFLICT ? null : "the target queue is not available: " + refusal.reason);
+        }
+    }
+
+    /** Takes note that the link cannot publish in that group. */
+    void notOpened(String group, Refusal refusal) {
+        LinkTarget target = session.target(number);
+        if (phase == Phase.SENDABLE
+                && target != null
+                && target.address().group().equals(group)) {
+            pause("the link cannot publish: " + refusal.reason);
+        }
+    }
+
+    /** @param problem null if another step has moved the cursor, or may have */
+    private void pause(@Nullable String problem) {
+        if (problem != null) {
+            stall.failed(problem);
+        }
+        hold(null);
+        phase = Phase.BUSY;
+        pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, 2 * pauseMs));
+        session.after(pauseMs, this::load);
+        session.proceedSoon();
+    }
+
+    private void hold(LinkPage.@Nullable Portion messages) {
+        session.charge((messages == null ? 0 : messages.heldBytes()) - (held == null ? 0 : held.heldBytes()));
+        held = messages;
+    }
+
+    /** Returns null until the partition has been looked at. */
+    LinkStatus.@Nullable Progress progress() {
+        return cursor == null || lookedMs == 0
+                ? null
+                : new LinkStatus.Progress(
+                        Math.max(0, endOffset - position), cursor.missed(), cursor.missedMs(), lookedMs);
+    }
+
+    /** Returns the message that the target refuses, or null. */
+    LinkStatus.@Nullable Blocked blocked() {
+        return cursor == null || refusedOffset != position
+                ? null
+                : new LinkStatus.Blocked(number, position, cursor.next(), missed);
+    }
+}

@@ -1,0 +1,315 @@
+package io.sluice.gateway.share;
+
+import io.sluice.gateway.spi.BatchThrottle;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientLink;
+import io.sluice.gateway.spi.ClientLink.Dismissal;
+import io.sluice.gateway.spi.ClientLink.Welcome;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.SharedSource;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.session.AdapterAppender;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.LinkCursor;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.command.LinkStep;
+import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
+import io.sluice.tenantmanager.api.Credential;
+import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.LinkView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The internal connection through which an active link copies, as a client of its reader. So the reader's rates, quotas
+ * and memory apply to the reads and to the publishes. It polls for the partitions that have no messages under way. Any
+ * change of the link ends the session, and {@link LinkRunner} opens another.
+ *
+ * <p><em>Confined to:</em> one event loop.
+ */
+final class LinkSession implements ClientLink, AdapterAppender.Listener {
+    private static final LinkTraits TRAITS = LinkTraits.of("link", Trait.INTERNAL);
+
+    /** The heap of a partition, and of the link's own records. */
+    private static final int PARTITION_HEAP_BYTES = 400;
+
+    private static final int LINK_HEAP_BYTES = 2_500;
+    private static final int IDLE_WAIT_MS = 2_000;
+
+    /** How long the partitions of a link wait for each other, so that one read serves them all. */
+    private static final int SHORT_WAIT_MS = 200;
+
+    /** One batch takes so much of a publish rate, so that the tenant's own producers wait only briefly. */
+    private static final int BATCHES_PER_SECOND = 20;
+
+    final LinkView link;
+    final List<LinkPartition> partitions = new ArrayList<>();
+
+    private final LinkHost host;
+    private final LinkView.Course course;
+    private final IntSupplier pageBytes;
+    private final Peer peer;
+    private final ClientConnection core;
+    private final AdapterAppender appender;
+    private @Nullable String endReason;
+    private boolean polling;
+    private boolean scheduled;
+    private boolean timerSet;
+    private long polledMs;
+    private long heldBytes;
+    private int nextSender;
+
+    /** @param pageBytes returns how much the link may read at once */
+    LinkSession(LinkHost host, LinkView link, LinkView.Course course, IntSupplier pageBytes) {
+        this.host = host;
+        this.link = link;
+        this.course = course;
+        this.pageBytes = pageBytes;
+        this.peer = host.loop().peer("link");
+        this.core = host.loop().connect(this);
+        this.appender = new AdapterAppender(core, this);
+    }
+
+    void open(String reader) {
+        Credential credential = new Credential.Vouched(
+                link.readerId(), reader, "link:" + link.name(), List.of("publish:" + course.target()));
+        core.open(new Login(credential, "link from " + link.name(), 0, 0, new byte[0]));
+    }
+
+    @Override
+    public void loggedIn(Welcome welcome) {
+        core.heap()
+                .add(LINK_HEAP_BYTES
+                        + (long) PARTITION_HEAP_BYTES * course.partitions().size());
+        course.partitions().forEach(each -> partitions.add(new LinkPartition(this, partitions.size(), each)));
+        partitions.forEach(LinkPartition::load);
+    }
+
+    /** Returns why the session has ended, or null. */
+    @Nullable
+    String endReason() {
+        return endReason;
+    }
+
+    void proceedSoon() {
+        if (!scheduled) {
+            scheduled = true;
+            host.loop()
+                    .execute(() -> guarded(() -> {
+                        scheduled = false;
+                        send();
+                        poll();
+                    }));
+        }
+    }
+
+    /** Runs a task unless the session has ended. A bug in the task ends only this session. */
+    private void guarded(Runnable task) {
+        if (endReason == null) {
+            core.run(open -> task.run());
+        }
+    }
+
+    /** The partitions take turns, since a rate may allow only one batch at a time. */
+    private void send() {
+        int first = nextSender;
+        for (int i = 0; i < partitions.size(); i++) {
+            int number = (first + i) % partitions.size();
+            if (partitions.get(number).trySend(appender)) {
+                nextSender = number + 1;
+            }
+        }
+    }
+
+    private void poll() {
+        int maxBytes = pageBytes.getAsInt();
+        if (polling || heldBytes > maxBytes) {
+            return;
+        }
+        List<LinkPartition> readable =
+                partitions.stream().filter(LinkPartition::isReadable).toList();
+        if (readable.isEmpty() || awaitsOthers()) {
+            return;
+        }
+        polling = true;
+        List<StreamReader.From> streams =
+                readable.stream().map(each -> each.poll(maxBytes)).toList();
+        int waitMs = readable.size() == partitions.size() ? IDLE_WAIT_MS : SHORT_WAIT_MS;
+        core.streams()
+                .poll(streams, 1, maxBytes, waitMs, () -> new LinkPage(course.filter()))
+                .onSuccess(polled -> guarded(() -> polled(readable, polled)))
+                .onFailure(cause -> end("the source could not be read"));
+    }
+
+    private boolean awaitsOthers() {
+        long leftMs = polledMs + SHORT_WAIT_MS - nowMs();
+        boolean waits = leftMs > 0 && partitions.stream().anyMatch(LinkPartition::isCopying);
+        if (waits && !timerSet) {
+            timerSet = true;
+            after(leftMs, () -> {
+                timerSet = false;
+                poll();
+            });
+        }
+        return waits;
+    }
+
+    private void polled(List<LinkPartition> readers, StreamReader.Polled polled) {
+        polling = false;
+        polledMs = nowMs();
+        for (int i = 0; i < readers.size(); i++) {
+            readers.get(i).polled(polled.places().get(i), (LinkPage) polled.filled());
+        }
+        proceedSoon();
+    }
+
+    QueueAddress source(int partition) {
+        return new QueueAddress(
+                Partitions.group(course.source().group(), partition),
+                course.source().queue());
+    }
+
+    @Nullable
+    LinkTarget target(int partition) {
+        return LinkTarget.find(core.tenant(), course, partition);
+    }
+
+    String missingTarget(int partition) {
+        return target(0) == null
+                ? "queue " + course.target() + " is not ready: the link continues when it is"
+                : "queue " + course.target() + " has no partition " + partition + ": give it " + partitions.size()
+                        + " partitions, as many as the source has now";
+    }
+
+    ClientConnection.BatchRoom batchRoom(LinkTarget target) {
+        TenantView reader = core.tenant();
+        BatchThrottle throttle = core.batchThrottle();
+        if (reader == null || throttle == null) {
+            return new ClientConnection.BatchRoom(1, 0);
+        }
+        ClientConnection.BatchRoom rules = throttle.ruleStep(target.address());
+        return new ClientConnection.BatchRoom(
+                Math.min(rules.count(), step(reader.limits().publishMessages())),
+                Math.min(
+                        Math.min(rules.bytes(), pageBytes.getAsInt()),
+                        step(reader.limits().publishBytes())));
+    }
+
+    private static long step(Limits.@Nullable Rate rate) {
+        return rate == null ? Long.MAX_VALUE : rate.perSecond() / BATCHES_PER_SECOND;
+    }
+
+    Future<LinkCursor> cursorOf(LinkTarget target, int partition) {
+        LinkCursor.Query query = new LinkCursor.Query(target.groupId(), link.id(), link.slot(), partition);
+        return host.router().ask(target.shard(), ShardQuestion.LINK_CURSOR, query);
+    }
+
+    Future<Void> move(LinkTarget target, LinkStep step) {
+        ShardCommand move = new MoveLinkCursorCommand(step).forGroup(link.readerId(), target.groupId());
+        return host.router().sendOnce(target.shard(), move);
+    }
+
+    /** Passes the outcome on in a later task of the event loop, unless the session has ended by then. */
+    <T> void onLoop(Future<T> request, Consumer<T> succeeded, Consumer<Throwable> failed) {
+        request.onComplete(outcome -> host.loop()
+                .execute(() -> guarded(() -> {
+                    if (outcome.succeeded()) {
+                        succeeded.accept(outcome.result());
+                    } else {
+                        failed.accept(outcome.cause());
+                    }
+                })));
+    }
+
+    void after(long delayMs, Runnable task) {
+        host.loop().timers().after(delayMs, () -> guarded(task));
+    }
+
+    /** Charges the reader for messages that wait here. A negative amount releases them. */
+    void charge(long bytes) {
+        heldBytes += bytes;
+        peer.memory().unsent().add(bytes);
+    }
+
+    void reportGap(long count) {
+        host.reportGap(link, count);
+    }
+
+    long nowMs() {
+        return host.nowMs();
+    }
+
+    long wallMs() {
+        return host.wallMs().getAsLong();
+    }
+
+    @Override
+    public void rateAllows() {
+        guarded(this::send);
+    }
+
+    @Override
+    public void creditChanged() {
+        proceedSoon();
+    }
+
+    @Override
+    public void notOpened(String group, Refusal refusal) {
+        partitions.forEach(partition -> partition.notOpened(group, refusal));
+    }
+
+    /** Ends the session. A batch that is under way may still be stored, together with its cursor. */
+    void end(String reason) {
+        if (endReason == null) {
+            endReason = reason;
+            // The core may be calling this link right now.
+            host.loop().execute(core::closed);
+        }
+    }
+
+    @Override
+    public Peer peer() {
+        return peer;
+    }
+
+    @Override
+    public LinkTraits traits() {
+        return TRAITS;
+    }
+
+    @Override
+    public SharedSource sharedSource() {
+        return new SharedSource(link.ownerId(), link.id());
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        end(refusal.reason);
+    }
+
+    @Override
+    public void sentAway(Dismissal dismissal) {
+        end(dismissal.message());
+    }
+
+    @Override
+    public void close() {
+        end("the node has closed the connection of the link");
+    }
+
+    @Override
+    public void abort() {
+        close();
+    }
+}

@@ -1,0 +1,118 @@
+package io.sluice.gateway.share;
+
+import io.sluice.tenantmanager.api.LinkView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.spi.LinkStatus;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
+
+/**
+ * The links of one event loop. Once a second, and after a change of their tenant, it starts those whose target is in a
+ * shard that this node leads, and stops the others. All links of a tenant share one event loop.
+ *
+ * <p>Two nodes may run a link at once, after a change of the leader. The cursor lets only one of them store each
+ * message. <em>Confined to:</em> one event loop.
+ */
+public final class LoopLinks {
+    private static final int UPDATE_EVERY_MS = 1_000;
+
+    /** The links of a tenant share this, so that they leave memory for its clients while a rate delays them. */
+    private static final int TENANT_PAGE_BYTES = 4 << 20;
+
+    private static final int MAX_PAGE_BYTES = 1 << 20;
+
+    private final LinkHost host;
+    private final LinkBoard board;
+    private final LongPredicate isOwnTenant;
+
+    /** By tenant id and link id. */
+    private final Map<Long, Map<Long, LinkRunner>> runners = new HashMap<>();
+
+    private Set<Integer> ledShards = Set.of();
+    private boolean stopped;
+
+    /** @param isOwnTenant tests whether the links of a tenant belong to this event loop */
+    public LoopLinks(LinkHost host, LinkBoard board, LongPredicate isOwnTenant) {
+        this.host = host;
+        this.board = board;
+        this.isOwnTenant = isOwnTenant;
+        host.loop().timers().after(UPDATE_EVERY_MS, this::updateAll);
+    }
+
+    private void updateAll() {
+        if (stopped) {
+            return;
+        }
+        host.loop().timers().after(UPDATE_EVERY_MS, this::updateAll);
+        Set<Long> tenants = new LinkedHashSet<>(runners.keySet());
+        host.directory().tenantsWithLinks().stream().filter(isOwnTenant::test).forEach(tenants::add);
+        if (!tenants.isEmpty()) {
+            ledShards = board.ledShards();
+        }
+        // Each tenant gets a task of its own, spread over the second, so that clients are served in between.
+        int turn = 0;
+        for (long tenantId : tenants) {
+            host.loop()
+                    .timers()
+                    .after(1 + (long) UPDATE_EVERY_MS * turn++ / tenants.size(), () -> report(update(tenantId)));
+        }
+    }
+
+    private void report(Map<LinkView, LinkStatus> stalled) {
+        stalled.forEach((link, status) -> host.reportStall(link, status.reason()));
+    }
+
+    /** Follows a change of a tenant at once. */
+    public void changed(long tenantId) {
+        if (isOwnTenant.test(tenantId)) {
+            update(tenantId);
+        }
+    }
+
+    /** Returns the stalled links of the tenant. */
+    private Map<LinkView, LinkStatus> update(long tenantId) {
+        TenantView reader =
+                stopped || host.loop().isDraining() ? null : host.directory().tenant(tenantId);
+        List<LinkView> links = reader == null ? List.of() : host.directory().links(tenantId);
+        Map<Long, LinkRunner> ended = new HashMap<>(runners.getOrDefault(tenantId, Map.of()));
+        Map<Long, LinkRunner> running = new HashMap<>();
+        Map<LinkView, LinkStatus> stalled = new LinkedHashMap<>();
+        runners.put(tenantId, running);
+        for (LinkView link : links) {
+            if (reader != null && ledShards.contains(link.shard())) {
+                LinkRunner known = ended.remove(link.id());
+                LinkRunner runner = known == null ? new LinkRunner(host, () -> pageBytes(tenantId)) : known;
+                running.put(link.id(), runner);
+                LinkStatus status = runner.update(reader.name(), link);
+                board.put(link.id(), status);
+                if (status.stalledMs() > 0) {
+                    stalled.put(link, status);
+                }
+            }
+        }
+        ended.forEach((linkId, runner) -> {
+            runner.close();
+            board.remove(linkId);
+        });
+        if (running.isEmpty()) {
+            runners.remove(tenantId);
+        }
+        return stalled;
+    }
+
+    private int pageBytes(long tenantId) {
+        int count = runners.getOrDefault(tenantId, Map.of()).size();
+        return Math.min(MAX_PAGE_BYTES, TENANT_PAGE_BYTES / Math.max(1, count));
+    }
+
+    /** Stops all links for good. */
+    public void stop() {
+        stopped = true;
+        List.copyOf(runners.keySet()).forEach(this::update);
+    }
+}

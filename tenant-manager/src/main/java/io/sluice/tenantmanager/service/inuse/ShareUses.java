@@ -1,0 +1,70 @@
+package io.sluice.tenantmanager.service.inuse;
+
+import io.sluice.protocol.KeyFilter;
+import io.sluice.tenantmanager.control.command.ShareCommand;
+import io.sluice.tenantmanager.control.rules.ShareRules;
+import io.sluice.tenantmanager.control.shares.Offer;
+import io.sluice.tenantmanager.control.shares.SharedQueue;
+import io.sluice.tenantmanager.control.shares.Shares;
+import io.sluice.tenantmanager.control.shares.TenantShares;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.forecast.UseFinding;
+import io.sluice.tenantmanager.service.inuse.ShardUseSearch.Look;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds the accepted offers and the links that a change would stop. They count as in use, however idle they are. */
+record ShareUses(Shares shares, TenantRecord tenant) {
+    Removal of(ShareCommand command) {
+        TenantShares own = shares.of(tenant.id());
+        Stream<UseFinding> uses = Stream.empty();
+        if (command instanceof ShareCommand.RevokeOffer revoke) {
+            uses = ShareRules.named(own, revoke).stream().flatMap(offer -> ofOffer(offer, offer.describe()));
+        } else if (command instanceof ShareCommand.PutOffer put
+                && put.filter() != null
+                && !put.filter().equals(KeyFilter.ALL)) {
+            uses = own.offers().stream()
+                    .filter(offer -> offer.stream().isNamed(put.group(), put.queue())
+                            && offer.reader().equals(put.reader())
+                            && !offer.filter().equals(put.filter()))
+                    .flatMap(offer -> ofOffer(offer, "the filter of the " + offer.describe()));
+        } else if (command instanceof ShareCommand.RemoveLink remove) {
+            uses = own.link(remove.link()).stream()
+                    .filter(link -> shares.offerOf(link).isPresent())
+                    .map(link -> UseFinding.found(
+                            ItemNames.of("link", tenant.name(), link.owner(), link.group(), link.queue()),
+                            link.describe(),
+                            "it copies the stream, and its position would be lost"));
+        }
+        List<UseFinding> found = uses.toList();
+        return new Removal(tenant.name(), "", requester -> Future.succeededFuture(found));
+    }
+
+    private Stream<UseFinding> ofOffer(Offer offer, String subject) {
+        String item = ItemNames.of(
+                "offer", tenant.name(), offer.stream().group(), offer.stream().queue(), offer.reader());
+        return shares.linkOf(offer).stream()
+                .map(link -> UseFinding.found(item, subject, "tenant " + offer.reader() + " has accepted it"));
+    }
+
+    /** Looks for the first offer or link that the deletion of these queues would stop. */
+    Look ofDeletion(String item, String subject, Predicate<SharedQueue> deleted) {
+        TenantShares own = shares.of(tenant.id());
+        Predicate<SharedQueue> stops = deleted.and(queue -> queue.firstIn(tenant) != null);
+        Stream<String> offers = own.offers().stream()
+                .filter(offer ->
+                        stops.test(offer.stream()) && shares.linkOf(offer).isPresent())
+                .map(offer -> "the " + offer.describe() + " is accepted");
+        Stream<String> links = own.links().stream()
+                .filter(link ->
+                        stops.test(link.target()) && shares.offerOf(link).isPresent())
+                .map(link -> "the " + link.describe() + " copies into it");
+        List<UseFinding> found = Stream.concat(offers, links)
+                .limit(1)
+                .map(evidence -> UseFinding.found(item, subject, evidence))
+                .toList();
+        return () -> Future.succeededFuture(found);
+    }
+}
