@@ -171,6 +171,7 @@ final class TenantLink implements TenantLookup, UsageListener {
                 ? null
                 : new LinkRead.Grant(
                         link.ownerId(),
+                        new LinkRead.Terms(course.offerId(), course.filter()),
                         course.partitions().stream()
                                 .map(LinkView.SourcePartition::queueId)
                                 .toList());

@@ -108,6 +108,6 @@ public record ReadScope(
     private Future<StreamPage> send(int shard, StreamRead read) {
         return shared == null
                 ? router.read(shard, read)
-                : router.ask(shard, ShardQuestion.LINKED_STREAMS, new LinkRead(shared.linkId(), read));
+                : router.ask(shard, ShardQuestion.LINKED_STREAMS, new LinkRead(shared.linkId(), shared.terms(), read));
     }
 }

@@ -16,6 +16,7 @@ import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.LinkCursor;
+import io.sluice.queuegroups.api.LinkRead;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.command.LinkStep;
@@ -290,7 +291,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
 
     @Override
     public SharedSource sharedSource() {
-        return new SharedSource(link.ownerId(), link.id());
+        return new SharedSource(link.ownerId(), link.id(), new LinkRead.Terms(course.offerId(), course.filter()));
     }
 
     @Override

@@ -46,6 +46,7 @@ public record LinkView(
     public record Course(
             QueueAddress source,
             List<SourcePartition> partitions,
+            long offerId,
             String filter,
             QueueAddress target,
             long targetId,

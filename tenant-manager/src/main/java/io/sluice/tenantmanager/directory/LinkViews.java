@@ -41,6 +41,7 @@ public record LinkViews(ControlState state) {
         LinkView.Course course = new LinkView.Course(
                 new QueueAddress(offer.stream().group(), offer.stream().queue()),
                 partitions(owner, offer, source),
+                offer.id(),
                 offer.filter(),
                 new QueueAddress(link.target().group(), link.target().queue()),
                 link.target().id(),

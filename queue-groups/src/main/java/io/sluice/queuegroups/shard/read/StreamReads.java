@@ -62,14 +62,9 @@ public final class StreamReads {
 
     /** As {@link #answer(StreamRead)}. Also fails unless the link's offer covers all streams of the request now. */
     public Future<StreamPage> answer(LinkRead linked, TenantLookup tenants) {
-        StreamRead request = linked.read();
-        LinkRead.Grant grant = tenants.grantOf(request.tenantId(), linked.linkId());
-        return grant != null
-                        && Set.copyOf(grant.queueIds())
-                                .containsAll(request.cursors().stream()
-                                        .map(Cursor::queueId)
-                                        .toList())
-                ? answer(request, grant.ownerId())
+        LinkRead.Grant grant = tenants.grantOf(linked.read().tenantId(), linked.linkId());
+        return grant != null && grant.covers(linked)
+                ? answer(linked.read(), grant.ownerId())
                 : Future.failedFuture("the link has no offer for this stream");
     }
 
