@@ -21,6 +21,8 @@ import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
 import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.LinkCursor;
+import io.sluice.queuegroups.api.LinkRead;
 import io.sluice.queuegroups.api.MatchSurvey;
 import io.sluice.queuegroups.api.MoveOrder;
 import io.sluice.queuegroups.api.MoveProgress;
@@ -44,6 +46,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.Sharing;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
@@ -276,6 +279,18 @@ class WireTest {
         assertThat(roundTrip(registered("sluice.subscription-survey"), found)).isEqualTo(found);
         var match = new MatchSurvey(found.named(), "no", 2, true, 3, 4);
         assertThat(roundTrip(registered("sluice.match-survey"), match)).isEqualTo(match);
+    }
+
+    @Test
+    void theQueriesOfALinkArriveAsTheyWereSent() {
+        StreamRead read = StreamRead.search(1, List.of(new StreamRead.Cursor(2, 3, 4, 5, 6, 7)));
+        for (ShardAsk sent : List.of(
+                new ShardAsk.Asking(ShardQuestion.LINKED_STREAMS, new LinkRead(8, new LinkRead.Terms(9, "a.#"), read)),
+                new ShardAsk.Asking(ShardQuestion.LINK_CURSOR, new LinkCursor.Query(1, 2, 3, 4)))) {
+            assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        }
+        LinkCursor cursor = new LinkCursor(1, 2, 3);
+        assertThat(roundTrip(registered("sluice.link-cursor"), cursor)).isEqualTo(cursor);
     }
 
     @Test

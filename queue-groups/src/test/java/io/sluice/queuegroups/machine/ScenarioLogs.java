@@ -58,6 +58,7 @@ final class ScenarioLogs {
             SessionMessageListsTest.class,
             SharedPrefetchTest.class,
             StampsTest.class,
+            LinkCursorsTest.class,
             StickyKeysTest.class,
             TakeoverTest.class,
             UnresumableConsumersTest.class,

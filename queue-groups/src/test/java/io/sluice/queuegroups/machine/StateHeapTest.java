@@ -31,6 +31,8 @@ import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
+import io.sluice.queuegroups.api.command.LinkStep;
+import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
@@ -124,6 +126,12 @@ final class StateHeapTest {
                         STREAM,
                         (t, i) -> t.apply(
                                 PRODUCER, StampsTest.batch(t.epoch, t.sequence++, new Stamp(i, 0, 0, true), 1))),
+                kind(
+                        "cursor of a link",
+                        10_000,
+                        WORK,
+                        (t, i) -> t.apply(
+                                0, new MoveLinkCursorCommand(new LinkStep(1, i % 100, QUEUE, i / 100, 0, 1, 0)))),
                 kind("producer", 5_000, WORK, (t, i) -> t.apply(i, new OpenProducerCommand("producer" + i, "key"))));
     }
 

@@ -298,6 +298,20 @@ class CommandLayoutsTest {
                 new IndexPageCommand(1, 2, 3, 4, 5, IndexPageCommand.messageOf(new byte[] {6, 7})));
     }
 
+    static Stream<Payload> ofLinks() {
+        LinkStep step = new LinkStep(1, 2, 3, 4, 5, 6, 7);
+        List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, 1));
+        return Stream.of(
+                new MoveLinkCursorCommand(step),
+                new PublishCommand(1, 2, true, section, List.of(), bytes(9), null, null, 0, step));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofLinks")
+    void theCommandsOfLinksReadWhatTheyWrite(Payload payload) throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(payload);
+    }
+
     static Stream<Payload> ofHeldMessages() {
         return Stream.of(
                 new GrantUnackedCommand(1, 2),
@@ -366,6 +380,7 @@ class CommandLayoutsTest {
                         ofHeldMessages(),
                         ofConsolidation(),
                         ofAddedPartitions(),
+                        ofLinks(),
                         Stream.<Payload>of(keepingASubscription()))
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
