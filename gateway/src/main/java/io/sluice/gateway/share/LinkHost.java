@@ -45,7 +45,7 @@ public record LinkHost(LoopServices loop, Directory directory, ShardRouter route
             LOG.info("tenant {}: {}", reader.name(), text);
         }
         if (owner != null) {
-            String subject = link.name() + " to " + reader.name();
+            String subject = link.name() + " to " + link.offeredTo();
             events.happened(kind, owner.name(), subject, "The link from " + subject + forOwner, count);
         }
     }

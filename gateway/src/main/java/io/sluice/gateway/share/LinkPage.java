@@ -31,6 +31,13 @@ final class LinkPage implements StreamReader.Sink {
         /** The offset after the last message that was read, whether that passed the filter or not. */
         private long endOffset;
 
+        private int readBytes;
+
+        /** Returns the size of the messages that were read, whether they passed the filter or not. */
+        int readBytes() {
+            return readBytes;
+        }
+
         int count() {
             return offsets.size() - first;
         }
@@ -110,6 +117,7 @@ final class LinkPage implements StreamReader.Sink {
         }
         addRange(portion, messages, rangeStart, messages.limit());
         portion.endOffset = offset + count;
+        portion.readBytes += messages.limit();
         return count;
     }
 

@@ -40,9 +40,9 @@ final class LinkPartition implements AdapterAppender.Appended {
         SENDABLE
     }
 
-    final int number;
-    final StallClock stall;
+    private final int number;
 
+    private final StallClock stall;
     private final LinkSession session;
     private final LinkView.SourcePartition source;
     private Phase phase = Phase.BUSY;
@@ -62,14 +62,17 @@ final class LinkPartition implements AdapterAppender.Appended {
     private int maxCount = MAX_BATCH_COUNT;
     private long pauseMs;
 
+    /** The limit of the next read. It starts again at one message after messages were read in vain. */
+    private long readBytes = Integer.MAX_VALUE;
+
     /** The offset of the message that the target has refused by itself, or 0. */
     private long refusedOffset;
 
-    LinkPartition(LinkSession session, int number, LinkView.SourcePartition source) {
+    LinkPartition(LinkSession session, int number, LinkView.SourcePartition source, StallClock stall) {
         this.session = session;
         this.number = number;
         this.source = source;
-        this.stall = new StallClock(session.nowMs());
+        this.stall = stall;
         this.movedMs = session.nowMs();
     }
 
@@ -111,10 +114,11 @@ final class LinkPartition implements AdapterAppender.Appended {
         return held != null;
     }
 
-    /** Begins a poll. A partition whose batches were refused reads little, since it may have to drop it again. */
+    /** Begins a poll. */
     StreamReader.From poll(int pageBytes) {
         phase = Phase.POLLED;
-        return new StreamReader.From(session.source(number), source.queueId(), position, maxCount == 1 ? 1 : pageBytes);
+        return new StreamReader.From(
+                session.source(number), source.queueId(), position, (int) Math.min(readBytes, pageBytes));
     }
 
     void polled(StreamReader.Place place, @Nullable LinkPage page) {
@@ -132,6 +136,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         LinkPage.Portion read = page == null ? null : page.of(source.queueId());
         if (read != null) {
             position = read.offsetAfter(0);
+            readBytes = Math.max(readBytes, 2L * read.readBytes());
         } else if (place.status() == StreamReader.Status.OK) {
             // Compaction and aborted transactions leave offsets without a message.
             position = Math.max(position, place.offset());
@@ -262,6 +267,8 @@ final class LinkPartition implements AdapterAppender.Appended {
         if (problem != null) {
             stall.failed(problem);
         }
+        // The reader pays for each read, and its consumers need that rate to make room in a full target.
+        readBytes = held == null ? readBytes : 1;
         hold(null);
         phase = Phase.BUSY;
         pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, 2 * pauseMs));

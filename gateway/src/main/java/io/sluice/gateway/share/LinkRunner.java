@@ -3,10 +3,12 @@ package io.sluice.gateway.share;
 import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.spi.LinkStatus;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,54 +18,64 @@ import org.jspecify.annotations.Nullable;
 final class LinkRunner {
     private final LinkHost host;
     private final IntSupplier pageBytes;
+    private LinkView link;
 
-    /** For the time without a session. */
-    private final StallClock stall;
+    /** One for each partition, or one for a link that is not active. They outlast a session that fails. */
+    private List<StallClock> clocks;
 
     private @Nullable LinkSession session;
     private LinkStatus.@Nullable Progress progress;
 
-    LinkRunner(LinkHost host, IntSupplier pageBytes) {
+    LinkRunner(LinkHost host, LinkView link, IntSupplier pageBytes) {
         this.host = host;
+        this.link = link;
         this.pageBytes = pageBytes;
-        this.stall = new StallClock(host.nowMs());
+        this.clocks = newClocks();
+    }
+
+    private List<StallClock> newClocks() {
+        LinkView.Course course = link.course();
+        return Stream.generate(() -> new StallClock(host.nowMs()))
+                .limit(course == null ? 1 : course.partitions().size())
+                .toList();
     }
 
     /** Follows the link's definition, and returns its status. */
-    LinkStatus update(String reader, LinkView link) {
-        LinkSession open = session;
-        if (open != null && (open.endReason() != null || !open.link.equals(link))) {
+    LinkStatus update(String reader, LinkView now) {
+        if (!now.equals(link)) {
             close();
-            open = null;
+            link = now;
+            clocks = newClocks();
         }
         LinkView.Course course = link.course();
-        if (open == null && course != null) {
-            open = new LinkSession(host, link, course, pageBytes);
-            session = open;
-            open.open(reader);
+        String problem = course == null ? link.reason() : session == null ? null : session.endReason();
+        if (problem != null) {
+            clocks.forEach(clock -> clock.failed(problem));
+            close();
         }
-        String problem = open == null ? link.reason() : open.endReason();
-        if (open == null || problem != null) {
-            stall.failed(Objects.requireNonNull(problem));
-            return status(reader, link, stall, List.of());
+        if (session == null && course != null) {
+            LinkSession opened = new LinkSession(host, link, course, pageBytes, clocks);
+            session = opened;
+            opened.open(reader);
         }
-        stall.progressed(host.nowMs());
-        return status(reader, link, open.partitions);
+        return status(reader);
     }
 
-    private LinkStatus status(String reader, LinkView link, List<LinkPartition> partitions) {
-        StallClock longest = stall;
+    private LinkStatus status(String reader) {
         List<LinkStatus.Blocked> blocked = new ArrayList<>(0);
-        LinkStatus.Progress sum = new LinkStatus.Progress(0, 0, 0, Long.MAX_VALUE);
-        for (LinkPartition partition : partitions) {
-            if (partition.stall.stalledMs(host.nowMs()) > longest.stalledMs(host.nowMs())) {
-                longest = partition.stall;
+        if (session != null) {
+            LinkStatus.Progress sum = new LinkStatus.Progress(0, 0, 0, Long.MAX_VALUE);
+            for (LinkPartition partition : session.partitions) {
+                Optional.ofNullable(partition.blocked()).ifPresent(blocked::add);
+                sum = plus(sum, partition.progress());
             }
-            Optional.ofNullable(partition.blocked()).ifPresent(blocked::add);
-            sum = plus(sum, partition.progress());
+            progress = sum == null ? progress : sum;
         }
-        progress = sum == null ? progress : sum;
-        return status(reader, link, longest, blocked);
+        long nowMs = host.nowMs();
+        StallClock longest = Collections.max(clocks, Comparator.comparingLong(clock -> clock.stalledMs(nowMs)));
+        long stalledMs = longest.stalledMs(nowMs);
+        return new LinkStatus(
+                reader, link.name(), progress, stalledMs, stalledMs > 0 ? longest.reason() : "", List.copyOf(blocked));
     }
 
     private static LinkStatus.@Nullable Progress plus(
@@ -75,12 +87,6 @@ final class LinkRunner {
                         sum.missed() + more.missed(),
                         Math.max(sum.missedMs(), more.missedMs()),
                         Math.min(sum.lookedMs(), more.lookedMs()));
-    }
-
-    private LinkStatus status(String reader, LinkView link, StallClock clock, List<LinkStatus.Blocked> blocked) {
-        long stalledMs = clock.stalledMs(host.nowMs());
-        return new LinkStatus(
-                reader, link.name(), progress, stalledMs, stalledMs > 0 ? clock.reason() : "", List.copyOf(blocked));
     }
 
     void close() {

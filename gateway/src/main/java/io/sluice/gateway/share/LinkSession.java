@@ -71,8 +71,11 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     private long heldBytes;
     private int nextSender;
 
-    /** @param pageBytes returns how much the link may read at once */
-    LinkSession(LinkHost host, LinkView link, LinkView.Course course, IntSupplier pageBytes) {
+    /**
+     * @param pageBytes returns how much the link may read at once
+     * @param clocks one for each partition of the source
+     */
+    LinkSession(LinkHost host, LinkView link, LinkView.Course course, IntSupplier pageBytes, List<StallClock> clocks) {
         this.host = host;
         this.link = link;
         this.course = course;
@@ -80,6 +83,9 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         this.peer = host.loop().peer("link");
         this.core = host.loop().connect(this);
         this.appender = new AdapterAppender(core, this);
+        for (int i = 0; i < clocks.size(); i++) {
+            partitions.add(new LinkPartition(this, i, course.partitions().get(i), clocks.get(i)));
+        }
     }
 
     void open(String reader) {
@@ -93,7 +99,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         core.heap()
                 .add(LINK_HEAP_BYTES
                         + (long) PARTITION_HEAP_BYTES * course.partitions().size());
-        course.partitions().forEach(each -> partitions.add(new LinkPartition(this, partitions.size(), each)));
+
         partitions.forEach(LinkPartition::load);
     }
 
@@ -147,6 +153,8 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         List<StreamReader.From> streams =
                 readable.stream().map(each -> each.poll(maxBytes)).toList();
         int waitMs = readable.size() == partitions.size() ? IDLE_WAIT_MS : SHORT_WAIT_MS;
+        // The first look does not wait, so that the link has a status soon.
+        waitMs = readable.stream().anyMatch(each -> each.progress() == null) ? 0 : waitMs;
         core.streams()
                 .poll(streams, 1, maxBytes, waitMs, () -> new LinkPage(course.filter()))
                 .onSuccess(polled -> guarded(() -> polled(readable, polled)))

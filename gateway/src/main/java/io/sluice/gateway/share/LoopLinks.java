@@ -86,7 +86,7 @@ public final class LoopLinks {
         for (LinkView link : links) {
             if (reader != null && ledShards.contains(link.shard())) {
                 LinkRunner known = ended.remove(link.id());
-                LinkRunner runner = known == null ? new LinkRunner(host, () -> pageBytes(tenantId)) : known;
+                LinkRunner runner = known == null ? new LinkRunner(host, link, () -> pageBytes(tenantId)) : known;
                 running.put(link.id(), runner);
                 LinkStatus status = runner.update(reader.name(), link);
                 board.put(link.id(), status);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param slot see {@code LinkStep}
  * @param name the source, as {@code OWNER:GROUP/QUEUE}
  * @param ownerId 0 unless the link has an offer
+ * @param offeredTo the reader's name in that offer, or empty
  * @param shard whose leader runs the link; -1 while its target or its reader is deleted or suspended
  * @param reason why it is not {@link State#ACTIVE}, with the remedy; empty if it is
  * @param course null unless it is {@link State#ACTIVE}
@@ -20,6 +21,7 @@ public record LinkView(
         long readerId,
         String name,
         long ownerId,
+        String offeredTo,
         int shard,
         State state,
         String reason,

@@ -21,22 +21,22 @@ public record LinkViews(ControlState state) {
         QueuePart target = link.target().firstIn(reader);
         Link.Source source = link.source();
         Offer offer = state.shares().offerOf(link).orElse(null);
-        long ownerId = source == null || offer == null ? 0 : source.ownerId();
         if (reader == null || target == null || reader.suspended()) {
             String reason = target != null
                     ? "the tenant is suspended: ask the operator"
                     : "queue " + link.target().address() + " is deleted: undelete it, accept the offer into another"
                             + " queue, or remove the link";
-            return inactive(readerId, link, ownerId, -1, LinkView.State.PAUSED, reason);
+            return inactive(readerId, link, -1, LinkView.State.PAUSED, reason);
         }
         int shard = target.group().shard();
         if (source == null || offer == null) {
             LinkView.State without = source == null ? LinkView.State.WAITING : LinkView.State.REVOKED;
-            return inactive(readerId, link, 0, shard, without, withoutOffer(reader, link));
+            return inactive(readerId, link, shard, without, withoutOffer(reader, link));
         }
+        long ownerId = source.ownerId();
         TenantRecord owner = state.tenant(ownerId);
         if (owner == null || owner.suspended() || offer.stream().firstIn(owner) == null) {
-            return inactive(readerId, link, ownerId, shard, LinkView.State.PAUSED, SOURCE_PAUSED);
+            return inactive(readerId, link, shard, LinkView.State.PAUSED, SOURCE_PAUSED);
         }
         LinkView.Course course = new LinkView.Course(
                 new QueueAddress(offer.stream().group(), offer.stream().queue()),
@@ -47,12 +47,24 @@ public record LinkViews(ControlState state) {
                 link.target().id(),
                 source.aligned());
         return new LinkView(
-                link.id(), link.slot(), readerId, link.name(), ownerId, shard, LinkView.State.ACTIVE, "", course);
+                link.id(),
+                link.slot(),
+                readerId,
+                link.name(),
+                ownerId,
+                offer.reader(),
+                shard,
+                LinkView.State.ACTIVE,
+                "",
+                course);
     }
 
-    private static LinkView inactive(
-            long readerId, Link link, long ownerId, int shard, LinkView.State state, String reason) {
-        return new LinkView(link.id(), link.slot(), readerId, link.name(), ownerId, shard, state, reason, null);
+    private LinkView inactive(long readerId, Link link, int shard, LinkView.State why, String reason) {
+        Link.Source source = link.source();
+        String offeredTo = state.shares().offerOf(link).map(Offer::reader).orElse("");
+        long ownerId = source == null || offeredTo.isEmpty() ? 0 : source.ownerId();
+        return new LinkView(
+                link.id(), link.slot(), readerId, link.name(), ownerId, offeredTo, shard, why, reason, null);
     }
 
     private static List<LinkView.SourcePartition> partitions(TenantRecord owner, Offer offer, Link.Source source) {

@@ -107,6 +107,7 @@ class SharesTest {
         accept("shop", false);
         apply(new ControlCommand.DeleteTenant("billing"));
         create("billing");
+        offer("billing");
         assertThat(accept("shop", false)).isInstanceOf(ControlResult.Refused.class);
 
         apply(new ControlCommand.DeleteTenant("shop"));

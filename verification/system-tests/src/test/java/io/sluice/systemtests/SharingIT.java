@@ -94,7 +94,7 @@ class SharingIT {
         shop.define(STREAM, "'partitions':3");
         billing.define(INBOX, "'orderByKey':true,'partitions':" + targetPartitions);
         shop.publish(STREAM, numbered(0, 2_000));
-        billing.asOperator("PATCH", "", "{'limits':{'publish':{'messagesPerSecond':{'perSecond':1000,'burst':100}}}}");
+        billing.asOperator("PATCH", "", "{'limits':{'publish.messagesPerSecond':{'rate':1000,'burst':100}}}");
         share("'history':true");
         Eventually.holds(
                 () -> TestNode.held(billing.call("GET", Team.path(INBOX), "").ok()) > 0, () -> "no copy");
@@ -155,6 +155,28 @@ class SharingIT {
         billing.awaitLink("'lag':260");
 
         assertOnceAndInKeyOrder(billing.drain(INBOX, 300), 300);
+    }
+
+    @Test
+    void aSlowConsumerDoesNotMakeItsLinkReadTheBacklogAgainAndAgain() throws Exception {
+        billing.define(INBOX, "'maxMessages':1,'overflow':'reject'");
+        shop.publish(STREAM, numbered(0, 1_000));
+        share("'history':true");
+        try (SluiceClient client = billing.connect();
+                Inbox inbox = Inbox.of(client, INBOX)) {
+            inbox.take(20);
+        }
+
+        String series = "sluice_delivered_total{tenant=\"" + billing.name() + "\"} ";
+        double delivered = Eventually.succeeds(() -> billing.node()
+                .admin("GET", "/metrics", "")
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .filter(count -> count > 20)
+                .findAny()
+                .orElseThrow());
+        assertThat(delivered).isLessThan(2_000);
     }
 
     @Test

@@ -146,6 +146,17 @@ class SharingRulesIT {
     }
 
     @Test
+    void aLinkWhoseStreamWasRenamedIsNotReplacedByTheSameRequest() {
+        share();
+        shop.call("DELETE", Team.path(STREAM), "").ok();
+        shop.call("POST", Team.path(STREAM) + "/undelete?as=former", "").ok();
+        shop.define(STREAM, "'form':'stream'").offer(STREAM, billing, "").ok();
+
+        billing.accept(shop, STREAM, INBOX).refused(409, "still copies", "share remove");
+        billing.accept(shop, "orders/former", INBOX).refused(409, "former name");
+    }
+
+    @Test
     void aSafeChangeCountsAnAcceptedOfferAsUse() {
         String offer = "/offers/" + STREAM + "/" + billing.name();
         String offerItem = "offer:" + shop.name() + "/" + STREAM + "/" + billing.name();

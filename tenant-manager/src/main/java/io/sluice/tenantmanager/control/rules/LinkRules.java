@@ -68,13 +68,9 @@ public final class LinkRules {
         SharedQueue target = SharedQueue.of(parts.get(0));
         Link before = state.shares().of(reader.id()).link(put.link()).orElse(null);
         OpenOffer open = find(state, reader.id(), put.owner(), put.source()).orElse(null);
-        if (before != null
-                && before.target().id() != target.id()
-                && before.target().firstIn(reader) != null) {
-            return Refused.conflict(
-                    INTO,
-                    put.link() + " is linked into " + before.target().address() + " already: read it from there,"
-                            + " or first run `sluice share remove " + reader.name() + " " + put.link() + "`");
+        Refused occupied = before == null ? null : refuseReplacement(state, reader, before, target, open);
+        if (occupied != null) {
+            return occupied;
         }
         Link link = before != null && before.target().id() == target.id() && (open == null || fits(before, open))
                 ? before
@@ -100,7 +96,31 @@ public final class LinkRules {
     private static Refused noOffer(TenantRecord reader, ShareCommand.PutLink put) {
         return Refused.notFound("tenant '" + reader.name() + "' has no offer of " + put.link()
                 + ": `sluice share list " + reader.name() + "` shows its offers. Its owner can make one with"
-                + " `sluice share offer " + put.owner() + " " + put.source() + " --to " + reader.name() + "`");
+                + " `sluice share offer " + put.owner() + " " + put.source() + " --to " + reader.name()
+                + "`, after revoking any offer to an earlier tenant of that name");
+    }
+
+    /** Refuses to replace a link that has a target, unless its stream is deleted and a new one is offered. */
+    private static @Nullable Refused refuseReplacement(
+            ControlState state, TenantRecord reader, Link before, SharedQueue target, @Nullable OpenOffer open) {
+        String remove = "first run `sluice share remove " + reader.name() + " " + before.name() + "`";
+        Link.Source source = before.source();
+        if (before.target().firstIn(reader) == null) {
+            return null;
+        } else if (before.target().id() != target.id()) {
+            return Refused.conflict(
+                    INTO,
+                    before.name() + " is linked into " + before.target().address() + " already: read it from there, or "
+                            + remove);
+        }
+        boolean copies = source != null
+                && open(state, state.tenant(source.ownerId()), reader.id())
+                        .anyMatch(each -> before.hasOffer(each.offer));
+        return copies && open != null && !fits(before, open)
+                ? Refused.conflict(
+                        "",
+                        "the link still copies the stream that had this name before: to copy the new one, " + remove)
+                : null;
     }
 
     /** Whether the link may use the offer. Its cursors are worthless for another stream of the same name. */
@@ -190,7 +210,10 @@ public final class LinkRules {
         OpenOffer open = new OpenOffer(
                 owner, offer, Objects.requireNonNull(offer.stream().firstIn(owner)));
         state.shares().of(reader.id()).links().stream()
-                .filter(link -> link.source() == null ? link.name().equals(open.name()) : fits(link, open))
+                // The mapping of partitions of a new link depends on its target.
+                .filter(link -> link.source() == null
+                        ? link.name().equals(open.name()) && link.target().firstIn(reader) != null
+                        : fits(link, open))
                 .filter(link -> state.shares().offerOf(link).isEmpty() && obstacle(state, reader, link, open) == null)
                 .findFirst()
                 .ifPresent(link -> start(pending, reader, link, open, extent));
@@ -214,16 +237,14 @@ public final class LinkRules {
             aligned = earlier.aligned();
         }
         long ownerId = open.owner.id();
+        TenantShares shares = pending.shares.getOrDefault(
+                reader.id(), pending.state().shares().of(reader.id()));
         Link started =
                 link.withSource(new Link.Source(ownerId, extent.streamId(), offer.id(), starts, floors, aligned));
-        pending.shares.put(reader.id(), current(pending, reader.id()).with(started));
-        pending.shares.put(ownerId, current(pending, ownerId).with(offer.withReader(reader.id(), true)));
+        pending.shares.put(reader.id(), shares.with(started));
+
         notifyOwner(pending, open.owner, offer, "accept offer");
         return true;
-    }
-
-    private static TenantShares current(ChangeSet pending, long tenantId) {
-        return pending.shares.getOrDefault(tenantId, pending.state().shares().of(tenantId));
     }
 
     static @Nullable Refused remove(ChangeSet pending, TenantRecord reader, ShareCommand.RemoveLink remove) {

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.shares.Offer;
 import io.sluice.tenantmanager.control.shares.SharedQueue;
+import io.sluice.tenantmanager.control.shares.Shares;
 import io.sluice.tenantmanager.control.shares.TenantShares;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -57,17 +58,18 @@ public final class ShareRules {
         if (before == null && shares.offers().size() >= Bounds.OFFERS_PER_TENANT) {
             return Refused.quota("", "a tenant can have " + Bounds.OFFERS_PER_TENANT + " offers: revoke one first");
         }
+        TenantRecord reader = pending.state().tenant(put.reader());
+        long readerId = reader == null ? 0 : reader.id();
+        Refused renamed = before == null ? refuseSecondOffer(pending.state().shares(), shares, stream, readerId) : null;
+        if (renamed != null) {
+            return renamed;
+        }
         Offer offer = before == null
-                ? new Offer(pending.nextId(), stream, put.reader(), 0, KeyFilter.ALL, false, pending.timeMs(), false)
+                ? new Offer(pending.nextId(), stream, put.reader(), readerId, KeyFilter.ALL, false, pending.timeMs())
                 : before;
         offer = offer.withTerms(
                 Objects.requireNonNullElse(put.filter(), offer.filter()),
                 Objects.requireNonNullElse(put.history(), offer.history()));
-        if (ShareUpkeep.record(pending.state(), offer.readerId()) == null) {
-            // The owner asks again, so the offer is for whichever tenant has the name now.
-            TenantRecord reader = pending.state().tenant(put.reader());
-            offer = offer.withReader(reader == null ? 0 : reader.id(), false);
-        }
         describe(pending, owner, before, offer);
         pending.shares.put(owner.id(), shares.with(offer));
         LinkRules.startWaiting(pending, owner, offer, put.extent());
@@ -92,9 +94,24 @@ public final class ShareRules {
         return filterProblem == null ? null : Refused.invalid("filter", filterProblem);
     }
 
+    /** A reader that was undeleted under another name keeps its link, which a second offer would not change. */
+    private static @Nullable Refused refuseSecondOffer(
+            Shares all, TenantShares own, SharedQueue stream, long readerId) {
+        return own.offers().stream()
+                .filter(each -> each.stream().id() == stream.id()
+                        && each.readerId() == readerId
+                        && all.linkOf(each).isPresent())
+                .findAny()
+                .map(each -> Refused.conflict(
+                        "reader",
+                        "that tenant has accepted the " + each.describe()
+                                + " under its former name: change or revoke that offer"))
+                .orElse(null);
+    }
+
     private static void describe(ChangeSet pending, TenantRecord owner, @Nullable Offer before, Offer offer) {
         pending.created = before == null;
-        if (before == null || before.wasAccepted() && !offer.wasAccepted()) {
+        if (before == null) {
             pending.changes.add(Change.create(offer.describe()));
         }
         String filter = before == null ? KeyFilter.ALL : before.filter();

@@ -98,7 +98,7 @@ public final class ShareUpkeep {
             SharedQueue stream = locate(state, tenant, offer.stream());
             TenantRecord reader = offer.readerId() == 0 ? state.tenant(offer.reader()) : null;
             if (stream != null) {
-                offers.add((reader == null ? offer : offer.withReader(reader.id(), false)).withStream(stream));
+                offers.add((reader == null ? offer : offer.withReader(reader.id())).withStream(stream));
             }
         }
         List<Link> links =

@@ -8,27 +8,19 @@ package io.sluice.tenantmanager.control.shares;
  *     not learn which is the case
  * @param filter the message keys that the offer covers; see {@code KeyFilter}
  * @param history whether a link starts at the stream's first message, instead of at its end
- * @param wasAccepted whether the reader has ever accepted it
  */
 public record Offer(
-        long id,
-        SharedQueue stream,
-        String reader,
-        long readerId,
-        String filter,
-        boolean history,
-        long createdMs,
-        boolean wasAccepted) {
+        long id, SharedQueue stream, String reader, long readerId, String filter, boolean history, long createdMs) {
     public Offer withStream(SharedQueue renamed) {
-        return new Offer(id, renamed, reader, readerId, filter, history, createdMs, wasAccepted);
+        return new Offer(id, renamed, reader, readerId, filter, history, createdMs);
     }
 
-    public Offer withReader(long tenantId, boolean accepted) {
-        return new Offer(id, stream, reader, tenantId, filter, history, createdMs, accepted);
+    public Offer withReader(long tenantId) {
+        return new Offer(id, stream, reader, tenantId, filter, history, createdMs);
     }
 
     public Offer withTerms(String otherFilter, boolean withHistory) {
-        return new Offer(id, stream, reader, readerId, otherFilter, withHistory, createdMs, wasAccepted);
+        return new Offer(id, stream, reader, readerId, otherFilter, withHistory, createdMs);
     }
 
     public String describe() {
