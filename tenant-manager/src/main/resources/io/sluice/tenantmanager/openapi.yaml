@@ -5131,6 +5131,15 @@ components:
           $ref: "#/components/schemas/AssumedPlan"
         group:
           $ref: "#/components/schemas/AssumedGroup"
+        unshared:
+          description: >-
+            For the dry run of a tenant: its removed offers as `group/queue/reader`, and its removed links as
+            `owner:group/queue`. The type and the storage of their queues can then change.
+          type: [array, "null"]
+          maxItems: 200
+          items:
+            type: string
+            maxLength: 500
     AssumedPlan:
       description: All limits of the tenant's plan.
       type: object
@@ -8531,6 +8540,11 @@ components:
           description: For how long the link has been unable to copy.
           type: integer
           format: int64
+        queueDeleted:
+          description: >-
+            Present and true if the tenant's own queue is deleted: the stream of an offer, or the target of a link.
+            A new queue of the same name is not shared.
+          type: boolean
     OfferView:
       additionalProperties: true
       allOf:

@@ -134,11 +134,18 @@ public final class ControlMachine {
 
     /** The same, with the bounds that also count what clients have made. */
     public ControlResult preview(ControlCommand command, @Nullable ClientMade clientMade, String who) {
+        return preview(command, clientMade, who, Set.of());
+    }
+
+    /** The same, if the offers and links in {@code unshared} were removed. */
+    public ControlResult preview(
+            ControlCommand command, @Nullable ClientMade clientMade, String who, Set<String> unshared) {
         Refused newer = refuseNewer(command);
         if (newer != null) {
             return newer;
         }
         ChangeSet pending = new ChangeSet(state, 0, state.counters().timeMs(), who);
+        pending.unshared = unshared;
         Refused refused = decide(pending, command, clientMade);
         return refused != null ? refused : pending.done();
     }

@@ -36,6 +36,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -218,8 +219,13 @@ public final class ControlService implements AutoCloseable {
 
     /** The same for that author. */
     public ControlResult preview(ControlCommand command, String who) {
+        return preview(command, who, Set.of());
+    }
+
+    /** The same, if the offers and links in {@code unshared} were removed. */
+    public ControlResult preview(ControlCommand command, String who, Set<String> unshared) {
         ControlResult.Refused full = heap.growth(command).refused();
-        return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards), who);
+        return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards), who, unshared);
     }
 
     /** {@link #propose} for what the nodes decide by themselves. A request passes {@code ChangeRequests} instead. */

@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
+import io.sluice.tenantmanager.control.shares.TenantShares;
 import io.sluice.tenantmanager.control.tenants.StagedTenant;
 import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.service.ControlService;
@@ -21,6 +22,7 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -69,12 +71,18 @@ public final class TenantTransfers implements AutoCloseable {
             Waits.done(step(new ControlCommand.Note("export tenant", name, ""), by));
             try (TenantExport export = new TenantExport(control.state(), parts.shards(), parts.heap())) {
                 TenantManifest manifest = waitingExports.enter(client).awaitMemory(() -> export.capture(name));
-                List<String> notes = List.of();
+                List<String> notes = new ArrayList<>();
                 if (control.state().has(FormatFeature.SIZED_EXPORTS)) {
                     long heapBytes = Waits.on(
                             "the nodes", heap.maxHeldBytes(manifest.tenant().id()));
                     manifest = manifest.withHeap(heapBytes);
-                    notes = ImportRoom.notes(heapBytes, Runtime.getRuntime().maxMemory());
+                    notes.addAll(
+                            ImportRoom.notes(heapBytes, Runtime.getRuntime().maxMemory()));
+                }
+                if (!control.state().shares().of(manifest.tenant().id()).equals(TenantShares.NONE)) {
+                    notes.add("the archive does not contain the tenant's offers and links: save them with `sluice"
+                            + " export --definitions " + name
+                            + "`, and recreate them with `sluice apply` after the import");
                 }
                 TransferSummary summary = manifest.summary(name, notes, null);
                 export.write(manifest, new ArchiveWriter(target.apply(summary), control.nowMs()));

@@ -50,6 +50,9 @@ public final class ChangeSet {
     /** Whether only the bounds of every tenant hold, and not its quotas. */
     boolean beyondQuotas;
 
+    /** The offers that a preview treats as removed, as {@code GROUP/QUEUE/READER}, and such links by their names. */
+    public Set<String> unshared = Set.of();
+
     public @Nullable TenantRecord tenant;
 
     public @Nullable TenantRecord removed;

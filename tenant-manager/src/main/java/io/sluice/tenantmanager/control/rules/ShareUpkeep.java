@@ -33,7 +33,9 @@ public final class ShareUpkeep {
         TenantShares shares = pending.state().shares().of(tenant.id());
         for (Offer offer : shares.offers()) {
             QueuePart stream = offer.stream().firstIn(tenant);
-            if (stream != null && stream.queue().form() != GroupForm.STREAM) {
+            if (stream != null
+                    && stream.queue().form() != GroupForm.STREAM
+                    && !pending.unshared.contains(offer.stream().address() + "/" + offer.reader())) {
                 return Refused.conflict(
                         "form",
                         "queue " + offer.stream().address() + " is offered to " + offer.reader() + ", so it must stay a"
@@ -44,7 +46,7 @@ public final class ShareUpkeep {
         for (Link link : shares.links()) {
             QueuePart target = link.target().firstIn(tenant);
             String problem = target == null ? null : targetProblem(target, pending.tasks);
-            if (problem != null) {
+            if (problem != null && !pending.unshared.contains(link.name())) {
                 return Refused.conflict(
                         "",
                         "queue " + link.target().address() + " " + problem + ", or first run `sluice share remove "

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,10 @@ public final class AssumptionBodies {
                         ? Map.of()
                         : Map.of(
                                 group.name(),
-                                new Assumption.InGroup(queues(reader, state, group, changes), routing(changes))));
+                                new Assumption.InGroup(queues(reader, state, group, changes), routing(changes))),
+                Objects.requireNonNullElseGet(body.getJsonArray("unshared"), JsonArray::new).stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.toSet()));
     }
 
     private static Map<String, QueueOptions> queues(

@@ -46,11 +46,15 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
     }
 
     private void listOffers(Request request) {
-        List<Offer> offers = state.shares().of(request.tenant(state).id()).offers();
+        long ownerId = request.tenant(state).id();
+        List<Offer> offers = state.shares().of(ownerId).offers();
         List<Link> links = offers.stream()
                 .flatMap(offer -> state.shares().linkOf(offer).stream())
                 .toList();
-        respond(request, links, views -> JsonObject.of("offers", Views.array(offers, views::offer)));
+        respond(
+                request,
+                links,
+                views -> JsonObject.of("offers", Views.array(offers, offer -> views.offer(ownerId, offer))));
     }
 
     private void listLinks(Request request) {
@@ -91,7 +95,7 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
                                     .filter(offer -> offer.stream().isNamed(group, queue)
                                             && offer.reader().equals(reader))
                                     .reduce((earlier, later) -> later)
-                                    .map(new ShareViews(state, Map.of())::offer)));
+                                    .map(offer -> new ShareViews(state, Map.of()).offer(owner.id(), offer))));
         });
     }
 

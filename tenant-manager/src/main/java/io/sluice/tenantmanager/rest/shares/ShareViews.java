@@ -4,6 +4,7 @@ import io.sluice.tenantmanager.api.LinkView;
 import io.sluice.tenantmanager.control.rules.LinkRules;
 import io.sluice.tenantmanager.control.shares.Link;
 import io.sluice.tenantmanager.control.shares.Offer;
+import io.sluice.tenantmanager.control.shares.SharedQueue;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.LinkViews;
 import io.sluice.tenantmanager.rest.request.Views;
@@ -19,15 +20,22 @@ import java.util.Map;
  * @param statuses by link id
  */
 record ShareViews(ControlState state, Map<Long, LinkStatus> statuses) {
-    JsonObject offer(Offer offer) {
+    JsonObject offer(long ownerId, Offer offer) {
         JsonObject view = JsonObject.of("stream", offer.stream().address(), "to", offer.reader())
                 .put("filter", offer.filter())
                 .put("history", offer.history())
                 .put("created", Views.time(offer.createdMs()));
+        markIfDeleted(view, ownerId, offer.stream());
         Link link = state.shares().linkOf(offer).orElse(null);
         return link == null
                 ? view.put("state", "offered")
                 : withStatus(view, new LinkViews(state).of(offer.readerId(), link));
+    }
+
+    private void markIfDeleted(JsonObject view, long tenantId, SharedQueue queue) {
+        if (queue.firstIn(state.tenant(tenantId)) == null) {
+            view.put("queueDeleted", true);
+        }
     }
 
     JsonObject received(LinkRules.OpenOffer open) {
@@ -42,6 +50,7 @@ record ShareViews(ControlState state, Map<Long, LinkStatus> statuses) {
         JsonObject view = JsonObject.of(
                         "source", link.name(), "into", link.target().address())
                 .put("created", Views.time(link.createdMs()));
+        markIfDeleted(view, readerId, link.target());
         LinkStatus status = statuses.get(link.id());
         if (now.course() == null) {
             view.put("reason", now.reason());

@@ -280,7 +280,10 @@ public final class ChangeRequests {
             boolean wanted =
                     terms.reportsLosses() || NamedQueues.of(command).findAny().isPresent() && !order.restates();
             return terms.dryRun() || terms.safety().reportsUses() || wanted && consequences.mayDrop(command)
-                    ? step(command, () -> consequences.of(command, requester))
+                    ? step(
+                            command,
+                            () -> consequences.of(
+                                    command, requester, terms.safety().assumed().unshared()))
                     : Future.succeededFuture(NOT_ASKED);
         }
 

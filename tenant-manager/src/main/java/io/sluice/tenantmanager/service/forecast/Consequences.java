@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -68,9 +69,9 @@ public final class Consequences {
                 || DeletionConsequences.tenantOf(command) != null;
     }
 
-    /** What the command would do now. */
-    public Future<Forecast> of(ControlCommand command, Requester requester) {
-        ControlResult result = control.preview(command, requester.auditName());
+    /** What the command would do now, if the offers and links in {@code unshared} were removed. */
+    public Future<Forecast> of(ControlCommand command, Requester requester, Set<String> unshared) {
+        ControlResult result = control.preview(command, requester.auditName(), unshared);
         if (command instanceof OffboardingCommand.PurgeTenant purge) {
             return Future.succeededFuture(new Forecast(result, List.of(DeletionConsequences.purgedTenant(purge))));
         }
@@ -97,7 +98,8 @@ public final class Consequences {
         }
         return displaced(command, before).compose(erased -> {
             known.addAll(erased);
-            return runQueries(new Forecast(result, known), questions, requester);
+            return runQueries(new Forecast(result, known), questions, requester)
+                    .map(forecast -> new ShareConsequences(control.state().shares(), before).addTo(forecast, command));
         });
     }
 

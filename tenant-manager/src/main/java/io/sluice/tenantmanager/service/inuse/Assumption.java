@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.service.inspect.HomePolicies;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plan the limits of the tenant's plan, or null for those that the plan has now
  * @param groups by the names of home groups
+ * @param unshared the removed offers as {@code GROUP/QUEUE/READER}, and the removed links by their names
  */
-public record Assumption(@Nullable LimitSettings plan, Map<String, InGroup> groups) {
-    public static final Assumption NONE = new Assumption(null, Map.of());
+public record Assumption(@Nullable LimitSettings plan, Map<String, InGroup> groups, Set<String> unshared) {
+    public static final Assumption NONE = new Assumption(null, Map.of(), Set.of());
 
     private static final InGroup NOTHING = new InGroup(Map.of(), List.of());
 
