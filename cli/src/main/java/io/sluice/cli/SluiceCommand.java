@@ -35,6 +35,7 @@ import io.sluice.cli.queues.LocalQueueCommand;
 import io.sluice.cli.queues.PolicyCommand;
 import io.sluice.cli.queues.PresenceCommand;
 import io.sluice.cli.queues.QueueCommand;
+import io.sluice.cli.shares.ShareCommand;
 import io.sluice.cli.tenants.ExpiryCommand;
 import io.sluice.cli.tenants.LimitsCommand;
 import io.sluice.cli.tenants.PlanCommand;
@@ -60,6 +61,7 @@ final class SluiceCommand implements Runnable {
             QueueCommand.class,
             ExchangeCommand.class,
             PolicyCommand.class,
+            ShareCommand.class,
             ImportCommand.class,
             KeyCommand.class,
             LoginsCommand.class,

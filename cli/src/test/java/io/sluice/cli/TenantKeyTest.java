@@ -42,6 +42,12 @@ class TenantKeyTest {
             "--names FILE.txt -p publish:g/q",
             "import rabbitmq",
             "FILE",
+            "share accept",
+            "shop:g/q --into g/q",
+            "share remove",
+            "shop:g/q",
+            "share skip",
+            "shop:g/q --offset 1",
             "limits set",
             "--queue g/q publish.messagesPerSecond=1");
 

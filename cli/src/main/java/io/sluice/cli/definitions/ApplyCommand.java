@@ -41,7 +41,9 @@ public final class ApplyCommand implements Runnable {
     @Option(names = "--dry-run", description = "print the differences, and change nothing")
     private boolean dryRun;
 
-    @Option(names = "--prune", description = "delete the tenants, groups, queues and API keys that no file declares")
+    @Option(
+            names = "--prune",
+            description = "delete the tenants, groups, queues, API keys, offers and links that no file declares")
     private boolean prune;
 
     @Option(names = "--yes", description = "let --prune delete whole tenants and groups")
@@ -112,6 +114,7 @@ public final class ApplyCommand implements Runnable {
             refuseUnforced(steps);
         }
         steps.forEach(step -> print(step, dryRun ? AdminApi.JSON.missingNode() : send(step)));
+        planner.warnings().forEach(admin::say);
         int count = steps.stream()
                 .mapToInt(step -> step.preview().path("changes").size())
                 .sum();

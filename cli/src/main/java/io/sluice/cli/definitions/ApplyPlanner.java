@@ -31,6 +31,7 @@ final class ApplyPlanner {
     private final Set<String> withNewLimits = new HashSet<>();
 
     private final List<String> generatedSecrets = new ArrayList<>();
+    private final ShareSteps shareSteps = new ShareSteps();
 
     /**
      * One request.
@@ -70,6 +71,7 @@ final class ApplyPlanner {
         if (prune && !confined) {
             existing.forEach(this::deleteTenant);
         }
+        steps.addAll(shareSteps.inOrder());
         List<Step> all = new ArrayList<>();
         changedPlans.values().forEach(plan -> plan.addSteps(withNewLimits, all, steps));
         all.addAll(steps);
@@ -79,6 +81,11 @@ final class ApplyPlanner {
     /** Returns the new API keys without a supplied secret, as TENANT/NAME. Call it after {@link #plan}. */
     List<String> generatedSecrets() {
         return generatedSecrets;
+    }
+
+    /** Returns the warnings that belong to no request. Call it after {@link #plan}. */
+    List<String> warnings() {
+        return shareSteps.warnings();
     }
 
     private static void at(Document document, Runnable check) {
@@ -100,10 +107,17 @@ final class ApplyPlanner {
         String name = tenant.name();
         JsonNode before = exists ? TenantPartsPlanner.fetch(api, name) : AdminApi.JSON.missingNode();
         ObjectNode wanted = GivenNames.resolve(tenant.body(), before);
-        if (before.equals(wanted)) {
-            return;
+        SharePlanner shares = new SharePlanner(requests, name, before, wanted, prune);
+        wanted.remove(List.of(DeclaredShares.OFFERS, DeclaredShares.LINKS));
+        int first = steps.size();
+        if (!before.equals(wanted)) {
+            putDefinition(tenant, before, shares.unshared());
+            putParts(name, before, wanted);
         }
-        putDefinition(tenant, before);
+        shares.plan(steps.subList(first, steps.size()), shareSteps);
+    }
+
+    private void putParts(String name, JsonNode before, ObjectNode wanted) {
         Set<String> knownKeys = byName(before.path("keys")).keySet();
         byName(wanted.path("keys")).forEach((key, declared) -> {
             if (!knownKeys.contains(key) && !declared.hasNonNull("secret")) {
@@ -136,14 +150,14 @@ final class ApplyPlanner {
         steps.add(requests.delete(name, "tenant " + name, AdminApi.path("tenants", name)));
     }
 
-    private void putDefinition(Document tenant, JsonNode before) {
+    private void putDefinition(Document tenant, JsonNode before, Set<String> unshared) {
         String name = tenant.name();
         ObjectNode body = definition(tenant, before);
         List<JsonNode> signingKeys = takeNewSigningKeys(body, before);
         boolean rulesWait = removeRulesOf(signingKeys, body);
         String path = AdminApi.path("tenants", name) + (byKey ? "/definition" : "?exact=true");
         String tried = requests.guarded(path, AdminApi.JSON.missingNode());
-        JsonNode preview = preview(tried, body, before);
+        JsonNode preview = preview(tried, requests.assumptions().withUnshared(body, unshared), before);
         noteLimits(name, preview);
         String guarded = requests.guarded(path, preview);
         if (!preview.path("changes").isEmpty()) {
@@ -156,7 +170,7 @@ final class ApplyPlanner {
             ObjectNode unsigned = definition(tenant, before);
             takeNewSigningKeys(unsigned, before)
                     .forEach(key -> unsigned.withArray("keys").add(((ObjectNode) key).<ObjectNode>without("signing")));
-            preview(tried, unsigned, before);
+            preview(tried, requests.assumptions().withUnshared(unsigned, unshared), before);
         }
         for (JsonNode key : signingKeys) {
             ObjectNode made = change("create", "signing key " + key.path("name").asText());

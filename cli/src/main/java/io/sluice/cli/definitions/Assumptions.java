@@ -7,6 +7,7 @@ import io.sluice.cli.terminal.CliException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,11 @@ final class Assumptions {
         return with(body, "plan", plan);
     }
 
+    /** Returns the body for a dry run that assumes that these offers and links are removed. */
+    ObjectNode withUnshared(ObjectNode body, Set<String> ids) {
+        return ids.isEmpty() ? body : with(body, "unshared", AdminApi.JSON.valueToTree(ids));
+    }
+
     /** Returns the body for a dry run that assumes these changes of a group, which are lists beside its name. */
     JsonNode withGroup(ObjectNode body, ObjectNode changes) {
         ObjectNode group = changes.deepCopy();
@@ -78,12 +84,12 @@ final class Assumptions {
                 .toList();
     }
 
-    private JsonNode with(ObjectNode body, String part, JsonNode assumed) {
+    private ObjectNode with(ObjectNode body, String part, JsonNode assumed) {
         if (!areSupported()) {
             return body;
         }
         ObjectNode copy = body.deepCopy();
-        copy.putObject("assume").set(part, assumed);
+        copy.withObjectProperty("assume").set(part, assumed);
         return copy;
     }
 }

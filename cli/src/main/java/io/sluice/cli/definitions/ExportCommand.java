@@ -29,7 +29,7 @@ public final class ExportCommand implements Runnable {
     @Option(
             names = "--definitions",
             required = true,
-            description = "export limits, queues, exchanges, permissions and logins")
+            description = "export limits, queues, exchanges, offers, links, permissions and logins")
     boolean definitions;
 
     @Parameters(paramLabel = "TENANT", description = "export only these tenants, and no plans")
@@ -45,10 +45,14 @@ public final class ExportCommand implements Runnable {
         String own = admin.ownTenant();
         List<String> named = own != null && tenants.isEmpty() ? List.of(own) : tenants;
         ArrayNode documents = named.isEmpty() ? api.all("/v1/plans", "plans") : AdminApi.JSON.createArrayNode();
+        boolean canShare = new Assumptions(api).areSupported();
         for (String name : named.isEmpty() ? api.all("/v1/tenants", "tenants").findValuesAsText("tenant") : named) {
             ObjectNode tenant = (ObjectNode) TenantPartsPlanner.fetch(api, name);
             tenant.path("groups")
                     .forEach(group -> GroupRouting.fetch(api, name, group).addTo((ObjectNode) group));
+            if (canShare) {
+                DeclaredShares.export(api, name, tenant);
+            }
             documents.addObject().put("tenant", name).setAll(tenant);
         }
         PrintWriter out = spec.commandLine().getOut();

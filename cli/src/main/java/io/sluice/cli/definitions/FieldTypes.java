@@ -38,12 +38,22 @@ final class FieldTypes {
             "secretEnv",
             "secretFile",
             "alternate",
+            "to",
+            "filter",
             "pattern",
             "claim",
             "value",
             "audience");
-    private static final Set<String> FLAGS =
-            Set.of("protected", "observe", "byTenant", "dormant", "durable", "autoDelete", "internal", "toExchange");
+    private static final Set<String> FLAGS = Set.of(
+            "protected",
+            "observe",
+            "byTenant",
+            "dormant",
+            "durable",
+            "autoDelete",
+            "internal",
+            "toExchange",
+            "history");
     private static final Map<String, Unit> POLICY_UNITS = Map.of(
             "message-ttl",
             Unit.MS,
@@ -93,6 +103,8 @@ final class FieldTypes {
             return list;
         } else if (value.isMissingNode() && (field.name.equals("key") || field.owner.equals("subscriptions"))) {
             throw mistake(field, "has no value, since # begins a comment: write \"#\", or \"\" for an empty one");
+        } else if (value.isMissingNode() && field.owner.equals("offers") && field.name.equals("filter")) {
+            throw mistake(field, "has no value, since # begins a comment: write \"#\", or leave it out");
         } else if (value.isMissingNode() || value.isNull()) {
             return NODES.nullNode();
         }

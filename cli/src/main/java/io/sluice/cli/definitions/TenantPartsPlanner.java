@@ -42,7 +42,8 @@ final class TenantPartsPlanner {
 
     /** A copy with only what {@code PUT /v1/tenants/NAME} takes. */
     static ObjectNode without(ObjectNode document) {
-        ObjectNode rest = document.deepCopy().remove(List.of("protected", "logins", "placement"));
+        ObjectNode rest = document.deepCopy()
+                .remove(List.of("protected", "logins", "placement", DeclaredShares.OFFERS, DeclaredShares.LINKS));
         for (JsonNode group : rest.path("groups")) {
             if (group instanceof ObjectNode object) {
                 object.remove(GroupRouting.FIELDS);

@@ -34,7 +34,7 @@ final class UndeclarableFields {
             "placement",
             List.of("tenant", "status", "shard", "next", "stalled"));
     private static final Map<String, List<String>> LISTS =
-            Map.of("", List.of("groups", "keys", "limitRules"), "groups", List.of("queues"));
+            Map.of("", List.of("groups", "keys", "limitRules", "offers", "links"), "groups", List.of("queues"));
 
     private final String place;
     private final boolean printed;

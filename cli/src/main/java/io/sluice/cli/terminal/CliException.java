@@ -45,6 +45,10 @@ public final class CliException extends RuntimeException {
         return status == 400;
     }
 
+    public boolean isConflict() {
+        return status == 409;
+    }
+
     public boolean isNotFound() {
         return status == 404;
     }

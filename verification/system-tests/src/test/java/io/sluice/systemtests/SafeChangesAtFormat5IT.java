@@ -27,4 +27,17 @@ class SafeChangesAtFormat5IT {
         assertThat(ended.exitCode()).as(ended.err()).isZero();
         assertThat(ended.out() + ended.err()).contains("only from format 6 on");
     }
+
+    @Test
+    void applyRejectsOffersBeforeItChangesAnything(Tenant tenant, @TempDir Path dir) throws Exception {
+        Cli cli = new Cli(dir, new TestNode(sluice), tenant.name(), tenant.key());
+        String file = "tenant: owner\ngroups: [{name: g, queues: [{name: s, form: stream}]}]\nlinks: []\n";
+
+        assertThat(cli.apply(1, file + "offers: [{stream: g/s, to: reader}]", ""))
+                .contains("need format 6", "nothing was changed");
+        assertThat(cli.apply(0, file, "--prune")).contains("+ owner: queue g/s");
+        assertThat(cli.call("export --definitions owner").out())
+                .contains("stream")
+                .doesNotContain("links");
+    }
 }
