@@ -3,7 +3,9 @@ package io.sluice.gateway.share;
 import io.sluice.metrics.Meters;
 import io.sluice.tenantmanager.spi.LinkStatus;
 import io.sluice.tenantmanager.spi.NodeLinks;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +49,25 @@ public final class LinkBoard implements NodeLinks {
         List<LinkStatus> all = List.copyOf(statuses.values());
         Map<List<String>, Meters.Row> rows = new LinkedHashMap<>();
         Stream.<ToLongFunction<LinkStatus>>of(LinkStatus::stalledMs, LinkStatus::missedMs, LinkStatus::lag)
-                .flatMap(figure -> all.stream()
-                        .sorted(Comparator.comparingLong(figure).reversed())
-                        .limit(max))
+                .flatMap(figure -> ranked(all, figure).limit(max))
                 .map(LinkStatus::row)
                 .forEach(row -> rows.put(row.tags(), row));
         return List.copyOf(rows.values());
+    }
+
+    /**
+     * Orders the links whose figure is above 0 round robin by tenant, the greatest first, and then the others. So the
+     * stalled links of one tenant cannot take the series, and thus the alerts, of all other tenants.
+     */
+    private static Stream<LinkStatus> ranked(List<LinkStatus> all, ToLongFunction<LinkStatus> figure) {
+        record Ranked(LinkStatus link, int round) {}
+        List<Ranked> ranked = new ArrayList<>();
+        Map<String, Integer> rounds = new HashMap<>();
+        for (LinkStatus link :
+                all.stream().sorted(Comparator.comparingLong(figure).reversed()).toList()) {
+            int round = figure.applyAsLong(link) > 0 ? rounds.merge(link.reader(), 1, Integer::sum) : Integer.MAX_VALUE;
+            ranked.add(new Ranked(link, round));
+        }
+        return ranked.stream().sorted(Comparator.comparingInt(Ranked::round)).map(Ranked::link);
     }
 }
