@@ -419,6 +419,34 @@ groups:
           summary: >-
             Confirmed messages of {{ $labels.tenant }} wait for a queue that does not accept them
           runbook: operations/alert-runbooks.md#messages-wait-between-shards
+      # Only a tenant's own metrics have sluice_link_up, and the label reader for the links that read its offers.
+      - record: sluice:link_stalled
+        # A new leader of the target's shard needs up to a minute to find the stall again.
+        expr: |
+          max by (cluster, namespace, tenant, source, reader) (max_over_time(sluice_link_stalled_seconds[2m])) > 0
+          or max by (cluster, namespace, tenant, source, reader) (sluice_link_up) == 0
+      - alert: SluiceLinkStalled
+        expr: |
+          sluice:link_stalled * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:link_stalled
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The link from {{ $labels.source }} to {{ or $labels.reader $labels.tenant }} is stalled"
+          runbook: operations/alert-runbooks.md#a-link-is-stalled
+      - record: sluice:link_gap
+        # A link stores the time of its last gap. So a gap before the first scrape counts, and a restart repeats none.
+        expr: |
+          max by (cluster, namespace, tenant, source, reader)
+            (max_over_time(sluice_link_last_gap_timestamp_seconds[15m])) > 0 > time() - 900
+      - alert: SluiceLinkGap
+        expr: |
+          sluice:link_gap * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:link_gap
+        labels: {severity: ticket}
+        annotations:
+          summary: "The link from {{ $labels.source }} to {{ or $labels.reader $labels.tenant }} has missed messages"
+          runbook: operations/alert-runbooks.md#a-link-has-missed-messages
       - alert: SluiceStuckQueuesLeftOut
         expr: |
           (sum by (cluster, namespace, tenant) (last_over_time(sluice_stuck_left_out[2m])) > 0)

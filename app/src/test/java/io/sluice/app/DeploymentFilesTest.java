@@ -23,6 +23,7 @@ class DeploymentFilesTest {
                         "rules",
                         "src/test/resources/alarm-cases.yml",
                         "src/test/resources/alarm-flow-cases.yml",
+                        "src/test/resources/alarm-link-cases.yml",
                         "src/test/resources/alarm-day-cases.yml",
                         "src/test/resources/connector-alarm-cases.yml"))
                 .contains("SUCCESS")

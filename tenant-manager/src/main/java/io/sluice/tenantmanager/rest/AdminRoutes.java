@@ -199,7 +199,9 @@ public final class AdminRoutes {
                         .ofNodes()
                         .onSuccess(nodes -> request.answer(200, nodes))
                         .onFailure(request::fail));
-        handlers.put("getTenantMetrics", new TenantMetrics(state, figures.samples(), queues, parts.shards())::scrape);
+        handlers.put(
+                "getTenantMetrics",
+                new TenantMetrics(state, figures.samples(), queues, parts.shards(), figures.links())::scrape);
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);
         handlers.put("getHistory", now::history);

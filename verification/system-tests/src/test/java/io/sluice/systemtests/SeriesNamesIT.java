@@ -37,6 +37,7 @@ class SeriesNamesIT {
      * {@code KafkaLagIT} checks the series of consumer groups, and {@code StuckQueuesTest} what is left out.
      * {@code TransactionRoutesIT} checks those of old transactions, {@code RejectionMetricsIT} refused logins,
      * {@code StalledPartitionsTest} stalled partitions, and {@code CrossShardTransactionIT} stalled outboxes.
+     * {@code LinkMetricsIT} checks the series of links.
      */
     private static final Set<String> LATER = Set.of(
             "sluice_limits_grid_available",
@@ -49,6 +50,9 @@ class SeriesNamesIT {
             "sluice_consumer_group_stalled_seconds",
             "sluice_logins_refused_total",
             "sluice_forwarding_stalls_total",
+            "sluice_link_up",
+            "sluice_link_stalled_seconds",
+            "sluice_link_last_gap_timestamp_seconds",
             "sluice_certificate_expiry_timestamp_seconds",
             "jvm_gc_pause_seconds_sum");
 

@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.lag.ConsumerLags;
 import io.sluice.tenantmanager.lag.LagSeries;
 import io.sluice.tenantmanager.lag.LagWalk;
 import io.sluice.tenantmanager.lag.TransactionSeries;
+import io.sluice.tenantmanager.lists.LinkList;
 import io.sluice.tenantmanager.rest.request.QueueList;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
@@ -30,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** One tenant's figures for Prometheus. They cover the cluster, since a tenant may reach it by a single address. */
-public record TenantMetrics(ControlState state, Samples samples, QueueList queues, DataShards shards) {
+public record TenantMetrics(ControlState state, Samples samples, QueueList queues, DataShards shards, LinkList links) {
     private static final int MAX_TEMPORARY_QUEUES = 1_000;
     private static final int MAX_TOPICS = 100;
     private static final int MAX_SUBSCRIPTIONS = 100;
@@ -64,10 +65,13 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
 
     public void scrape(Request request) {
         TenantRecord tenant = request.tenant(state);
+        // It runs beside the other requests, since it may wait for a node that does not respond.
+        Future<LinkSeries> linked = LinkSeries.collect(state.shares(), links, tenant);
         queues.rows(request, tenant, MAX_TEMPORARY_QUEUES)
                 .compose(rows -> subscriptions(request, rows)
                         .compose(named -> ofKafka(request, tenant, rows)
-                                .compose(kafka -> request.offLoop(() -> text(tenant, rows.values(), named, kafka)))))
+                                .compose(kafka -> linked.compose(series ->
+                                        request.offLoop(() -> text(tenant, rows.values(), named, kafka, series))))))
                 .onSuccess(text -> Responses.end(request.ctx(), 200, PrometheusText.TYPE, text))
                 .onFailure(request.ctx()::fail);
     }
@@ -113,7 +117,8 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
             TenantRecord tenant,
             Collection<JsonObject> rows,
             Map<String, List<SubscriptionStats>> named,
-            OfKafka kafka) {
+            OfKafka kafka,
+            LinkSeries linked) {
         PrometheusText text = new PrometheusText(tenant.name());
         TenantSample now = samples.tenant(tenant.name());
         now.levels().forEach((series, value) -> text.add(series.substring("sluice_".length()), value));
@@ -133,6 +138,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
                 .forEach(each -> addSubscription(text, queue, each)));
         kafka.lags.forEach(lag -> addLag(text, lag));
         addTransactions(text, kafka.transactions);
+        linked.addTo(text);
         return text.toBuffer();
     }
 

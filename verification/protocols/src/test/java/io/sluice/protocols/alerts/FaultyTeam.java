@@ -21,6 +21,7 @@ final class FaultyTeam implements AutoCloseable {
     static final String QUEUE = "g/q";
 
     final Account account;
+    private final LocalCluster cluster;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Deque<AutoCloseable> open = new ConcurrentLinkedDeque<>();
     private SluiceClient client;
@@ -32,7 +33,13 @@ final class FaultyTeam implements AutoCloseable {
     }
 
     FaultyTeam(LocalCluster cluster, String name) throws IOException {
+        this.cluster = cluster;
         account = new Account(cluster, name);
+    }
+
+    /** Creates a second tenant, which is closed with this one. */
+    FaultyTeam partner() throws IOException {
+        return keep(new FaultyTeam(cluster, account.name() + "-partner"));
     }
 
     /** @param json may have single quotes */

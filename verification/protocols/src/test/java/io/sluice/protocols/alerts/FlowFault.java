@@ -32,6 +32,8 @@ enum FlowFault {
     TTL("Messages expire before they are consumed", "SluiceQueueDropsMessages", 0, PublishFaults::ttl),
     RETENTION("A stream's retention passes a subscription", "SluiceQueueDropsMessages", 0, PublishFaults::retention),
     OUTBOX("Results of transactions wait in an outbox", "SluiceForwardingStalled", 5, PublishFaults::outbox),
+    LINK_STALL("A link cannot copy another tenant's stream", "SluiceLinkStalled", 5, LinkFaults::stall),
+    LINK_GAP("A stream's retention passes a link", "SluiceLinkGap", 0, LinkFaults::gap),
     EXHAUSTED(
             "Messages keep failing, without a dead-letter queue", "SluiceMessagesStuck", 5, ConsumerFaults::exhausted),
     DEAD_LETTERS("Messages become dead letters", "SluiceQueueDeadLetters", 0, ConsumerFaults::deadLetters),
