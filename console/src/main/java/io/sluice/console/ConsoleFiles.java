@@ -84,6 +84,7 @@ public final class ConsoleFiles {
             "pages/search.js",
             "pages/secret.js",
             "pages/sessions.js",
+            "pages/sharing.js",
             "pages/consumer-groups.js",
             "pages/transactions.js",
             "pages/sign-on.js",

@@ -18,6 +18,7 @@ const seconds = (number) => `for ${duration(number * 1000)}`;
 const AMOUNTS = {
   "messages-dropped": messages, "dead-letters-refused": messages,
   "limit-observed": seconds, "node-unhealthy": seconds,
+  "link-stalled": seconds, "link-gap": (number) => several(number, "offset"),
   "rate-reached": seconds, "node-lost": seconds, "disk-short": seconds, "shard-without-leader": seconds,
 };
 

@@ -13,6 +13,7 @@ import { queueCharts } from "./queue-charts.js";
 import { settings } from "./queue-settings.js";
 import { consumerGroupsLink, mayHaveUncountedReaders, MS_PER_QUEUE, retains } from "./queues.js";
 import { askFirst, queueForm } from "./redeploy.js";
+import { queueSharing } from "./sharing.js";
 import { subscriptions } from "./subscriptions.js";
 import { trace } from "./trace.js";
 import { givenAddress } from "./names.js";
@@ -57,7 +58,7 @@ export function queuePage(data, group, name, query) {
       ? html`<section class="finding warning"><strong>The backlog grows.</strong> ${queue.growing}</section>`
       : nothing}
     ${partitionFinding(queue)} ${figures(tenant, address, queue, heldReaders(tenant, group, queue))}
-    ${queueCharts(path, queue)}
+    ${queueSharing(tenant, address, queue.form)} ${queueCharts(path, queue)}
     ${partitions(queue, retains(queue), mayLook(address) ? here : "")}
     ${queueForm(tenant, group, queue)} ${settings(address, path, queue)} ${policy(tenant, group, queue)}
     ${queue.consumers > 0 ? consumers(tenant, address) : nothing}

@@ -19,6 +19,7 @@ import { limits } from "./limits.js";
 import { ownership } from "./ownership.js";
 import { placement } from "./placement.js";
 import { sessions } from "./sessions.js";
+import { sharing } from "./sharing.js";
 import { transactions } from "./transactions.js";
 import { definition } from "./definition.js";
 import { queuePage } from "./queue.js";
@@ -30,7 +31,7 @@ import { expiryChoice } from "./expiry.js";
 import { askFirst } from "./redeploy.js";
 
 const TABS = [
-  ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"], ["policies", "Policies"],
+  ["", "Overview"], ["queues", "Queues"], ["exchanges", "Exchanges"], ["policies", "Policies"], ["sharing", "Sharing"],
   ["connections", "Connections"], ["sessions", "Sessions"], ["consumer-groups", "Consumer groups"],
   ["transactions", "Transactions"], ["limits", "Limits"], ["usage", "Usage"], ["keys", "API keys"],
   ["shards", "Shards"], ["definition", "Definition"], ["history", "History"],
@@ -112,6 +113,7 @@ const PAGES = {
   definition,
   exchanges,
   policies,
+  sharing,
   "consumer-groups": consumerGroups,
   transactions,
   "": overview, queues, connections: ownConnections, sessions, limits, keys, shards: placement, history: ownHistory,

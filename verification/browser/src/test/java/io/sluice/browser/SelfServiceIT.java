@@ -230,6 +230,7 @@ class SelfServiceIT {
                 "/shards|Placement:",
                 "/exchanges|No bindings",
                 "/policies|no policy",
+                "/sharing|offers no stream",
                 "/keys|Device keys")) {
             String[] parts = page.split("\\|", 2);
             browser.go((page.startsWith("/") ? "tenant/" + shop.name() : "") + parts[0]);
