@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: "Connector {{ $labels.connector }} does not capture {{ $labels.table }}: {{ $labels.reason }}"
           runbook: connectors/capture.md#paused-tables
+      - alert: SluiceConnectorStreamStopped
+        expr: max by (job, connector, stream) (sluice_connect_stream_stopped) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "Connector {{ $labels.connector }} does not mirror {{ $labels.stream }}"
+          runbook: connectors/mirror.md#when-a-stream-stops
       - alert: SluiceConnectorWarns
         expr: sluice_connect_warnings > 0
         labels: {severity: ticket}

@@ -11,7 +11,7 @@
 
   <artifactId>sluice-connect</artifactId>
   <name>Sluice connect</name>
-  <description>Copies rows of databases to queues, and messages to tables.</description>
+  <description>Copies rows of databases to queues, messages to tables, and streams to another cluster.</description>
 
   <properties>
     <internal>true</internal>
@@ -106,6 +106,12 @@
       <artifactId>sluice-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The tests of the mirror run the commands of its runbook. -->
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -124,6 +130,7 @@
                     <include>io.sluice:sluice-config</include>
                     <include>io.sluice:sluice-local</include>
                     <include>io.sluice:sluice-testkit:*:*:test</include>
+                    <include>io.sluice:sluice-cli:*:*:test</include>
                   </includes>
                 </bannedDependencies>
               </rules>

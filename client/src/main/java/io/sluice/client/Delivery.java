@@ -96,6 +96,25 @@ public final class Delivery {
         return run.deliveryCount();
     }
 
+    /**
+     * A copy to publish elsewhere. It has the body as it was sent, and what other protocols keep with a message, such
+     * as the timestamp of a Kafka record. It lacks the history of a dead letter.
+     */
+    public Message toMessage() {
+        int flags = MessageFormat.flags(messages(), position);
+        return new Message(
+                MessageReader.body(messages(), position),
+                key(),
+                headers(),
+                ttlMs(),
+                MessageFormat.delayMs(messages(), position, Message.QUEUE_DELAY),
+                (flags & MessageFormat.HAS_PRIORITY) == 0
+                        ? Message.NO_PRIORITY
+                        : MessageFormat.widePriority(messages(), position),
+                isCompressed() ? MessageFormat.uncompressedBytes(messages(), position) : Message.NOT_COMPRESSED,
+                MessageReader.origin(messages(), position));
+    }
+
     /** From where the message came to this queue, and why, if this is a dead-letter queue; else null. */
     public @Nullable DeadLetter deadLetter() {
         return run.deadLetter();

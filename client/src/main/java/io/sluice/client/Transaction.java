@@ -2,6 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
 import io.sluice.protocol.Partitions;
@@ -134,7 +135,10 @@ public final class Transaction {
         Message toSend = BodyCodec.compress(message, options.compressAboveBytes());
         boolean withGroup = !ofPublisher || queue.contains("/");
         String problem = withGroup ? QueueAddress.problem(queue) : Names.queueProblem(queue);
-        problem = problem == null ? MessageWriter.problem(toSend) : problem;
+        // The copy of another protocol's message may have that protocol's many headers.
+        boolean wide = toSend.origin() != null && session.has(Features.WIDE_MESSAGES);
+        MessageBounds bounds = wide ? MessageBounds.WIDE : MessageBounds.NARROW;
+        problem = problem == null ? MessageWriter.problem(toSend, bounds) : problem;
         int size = problem == null ? MessageWriter.sizeBytes(toSend) : 0;
         if (problem == null && (bytes + size > maxBytes || messages.size() == maxMessages)) {
             problem = "a transaction has at most " + maxMessages + " messages and " + maxBytes + " bytes";

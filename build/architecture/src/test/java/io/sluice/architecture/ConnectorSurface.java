@@ -26,6 +26,8 @@ final class ConnectorSurface {
             {"url": "sluice://acme:key@127.0.0.1", "connectors": {
               "outbox": {"type": "outbox", "database": {"url": "jdbc:h2:mem:"}, "table": "t", "queue": "g/q"},
               "cdc": {"type": "cdc", "database": {"url": "jdbc:postgresql:d"}, "table": "t", "queue": "g/q"},
+              "mirror": {"type": "mirror", "source": {"url": "sluice://acme:key@127.0.0.2"}, "group": "g",
+                         "streams": "q"},
               "sink": {"type": "sink", "database": {"url": "jdbc:mariadb:d"}, "table": "t", "queue": "g/q",
                        "columns": {"c": "body"}}}}""";
 
@@ -56,7 +58,8 @@ final class ConnectorSurface {
         JsonObject connectors = file.getJsonObject("connectors");
         for (String type : connectors.fieldNames()) {
             section(type, connectors.getJsonObject(type));
-            section(type + ".database", connectors.getJsonObject(type).getJsonObject("database"));
+            String other = type.equals("mirror") ? "source" : "database";
+            section(type + "." + other, connectors.getJsonObject(type).getJsonObject(other));
         }
         JsonObject columns = connectors.getJsonObject("sink").getJsonObject("columns");
         VALUE_PATHS.stream()

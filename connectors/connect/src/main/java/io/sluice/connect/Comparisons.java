@@ -5,9 +5,10 @@ import io.sluice.connect.compare.CopyTarget;
 import io.sluice.connect.compare.TableComparison;
 import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.jdbc.SqlTable;
-import io.sluice.connect.run.ConnectorRunner;
+import io.sluice.connect.mirror.Mirror;
 import io.sluice.connect.run.ConnectorSpec;
 import io.sluice.connect.run.TableConnector;
+import io.sluice.connect.run.TableJob;
 import io.sluice.connect.settings.ConnectorProblem;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -15,14 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** {@code sluice connect --compare}: pairs each sink with the capture of its queue. */
-record Comparisons(List<TableConnector> connectors, Consumer<String> out) {
+/** {@code sluice connect --compare}: pairs each sink with the capture of its queue, and asks each mirror. */
+record Comparisons(List<TableConnector> connectors, List<Mirror> mirrors, Consumer<String> out) {
     static Comparisons of(List<ConnectorSet> files, Consumer<String> out) {
         return new Comparisons(
                 files.stream()
-                        .flatMap(file -> file.runners().stream())
-                        .map(ConnectorRunner::connector)
+                        .flatMap(file -> TableJob.among(file.connectors()).stream())
                         .toList(),
+                files.stream().flatMap(file -> file.mirrors().stream()).toList(),
                 out);
     }
 
@@ -34,6 +35,7 @@ record Comparisons(List<TableConnector> connectors, Consumer<String> out) {
                 results.addAll(compare(connector.spec(), sink));
             }
         }
+        mirrors.forEach(mirror -> results.add(mirror.compare(out)));
         if (results.isEmpty()) {
             throw new ConnectorProblem("--compare needs a sink, and a cdc with the same queue and a table of that sink:"
                     + " if they are in two files, name both");

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "sluice connect",
         mixinStandardHelpOptions = true,
         version = ReleaseVersion.LINE,
-        description = "Copy database rows to queues, and messages to tables (see docs/connectors/overview.md).")
+        description = "Copy between databases and queues, or between clusters (see docs/connectors/overview.md).")
 public final class Main implements Callable<Integer> {
     private static final long REPORT_MS = 2_000;
 
@@ -38,7 +38,7 @@ public final class Main implements Callable<Integer> {
 
     @Option(
             names = "--compare",
-            description = "list the rows in which each sink's tables differ from their source, and exit")
+            description = "list where each sink's tables and each mirror's streams differ from their source, and exit")
     private boolean compare;
 
     @Parameters(
@@ -98,11 +98,19 @@ public final class Main implements Callable<Integer> {
     }
 
     private ConnectorSet read(Path file) {
-        Map<String, String> environment = new HashMap<>(System.getenv());
         if (compare) {
-            // A comparison connects to no node.
+            // Only the comparison of a mirror connects to a node.
+            Map<String, String> environment = new HashMap<>(System.getenv());
             environment.putIfAbsent("SLUICE_URL", "sluice://unused:unused@127.0.0.1");
+            ConnectorSet connectors = read(file, environment);
+            if (connectors.mirrors().isEmpty()) {
+                return connectors;
+            }
         }
+        return read(file, System.getenv());
+    }
+
+    private static ConnectorSet read(Path file, Map<String, String> environment) {
         try {
             return ConnectorSet.parse(TextFiles.read(file), environment);
         } catch (NoSuchFileException e) {

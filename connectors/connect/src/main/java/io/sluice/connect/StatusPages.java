@@ -2,6 +2,7 @@ package io.sluice.connect;
 
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.connect.run.ConnectorStatus.Phase;
+import io.sluice.connect.run.ConnectorStatus.StreamState;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -77,6 +78,12 @@ record StatusPages(List<ConnectorStatus> statuses) {
             }
         }
         pausedTables(text);
+        streams(text, "lag_messages", "Offsets of a stream that its mirror has not copied.", StreamState::lagCount);
+        streams(
+                text,
+                "stopped",
+                "1 if the mirror of a stream needs a person.",
+                state -> state.phase() == Phase.FAILING ? 1 : 0);
         return text.toString();
     }
 
@@ -93,6 +100,16 @@ record StatusPages(List<ConnectorStatus> statuses) {
                     .forEach((table, reason) ->
                             text.append("sluice_connect_table_paused{connector=\"%s\",table=\"%s\",reason=\"%s\"} 1\n"
                                     .formatted(status.name(), label(table), label(reason))));
+        }
+    }
+
+    private void streams(StringBuilder text, String what, String help, ToLongFunction<StreamState> value) {
+        String name = "sluice_connect_stream_" + what;
+        text.append("# HELP %s %s\n# TYPE %s gauge\n".formatted(name, help, name));
+        for (ConnectorStatus status : statuses) {
+            status.streams()
+                    .forEach((stream, state) -> text.append("%s{connector=\"%s\",stream=\"%s\"} %s\n"
+                            .formatted(name, status.name(), label(stream), value.applyAsLong(state))));
         }
     }
 

@@ -41,6 +41,29 @@ final class ConnectorSetTest {
                 .hasMessageNotContaining("secret");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            127.0.0.2   | 127.0.0.1     | line 5: url: the mirror would copy streams onto themselves
+            @127.0.0.2  | @             | line 5: url: expected sluice://
+            group: shop | group: shop/* | line 6: group:
+            [orders]    | [shop/orders] | line 7: streams: 'shop/orders' is no name or pattern of a queue
+            [orders]    | []            | line 7: streams: name streams or patterns
+            """)
+    void namesTheMistakeOfAMirrorButNoSecret(String right, String wrong, String expected) {
+        String file = """
+                url: sluice://acme:secret@127.0.0.1
+                connectors:
+                  copy:
+                    type: mirror
+                    source: {url: "sluice://acme:secret@127.0.0.2"}
+                    group: shop
+                    streams: [orders]
+                """;
+        assertThatThrownBy(() -> ConnectorSet.parse(file.replace(right, wrong), Map.of()))
+                .hasMessageStartingWith(expected)
+                .hasMessageNotContaining("secret");
+    }
+
     @Test
     void theLineEndOfAVariableIsNoPartOfAValue() {
         YamlSection section = YamlSection.parse("url: sluice://acme:${KEY}@host", Map.of("KEY", "\uFEFFsecret\r\n"));

@@ -1,16 +1,12 @@
 package io.sluice.connect.run;
 
-import io.sluice.client.Checkpoint;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.ClientState;
 import io.sluice.client.Consumer;
 import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
-import io.sluice.connect.jdbc.PositionRow;
-import io.sluice.connect.jdbc.SqlSession;
 import io.sluice.connect.run.ConnectorStatus.Phase;
-import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.protocol.ErrorCode;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -22,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one connector on a thread of its own. It stands by until it has the lease, fences its predecessor, and starts
- * over after any failure. The lease only chooses the instance: safety rests on the fences of {@link Tenure}.
+ * Runs one connector on a thread of its own. It stands by until it has the lease, and starts over after any failure.
+ * The lease only chooses the instance: safety rests on the connector's fences, such as those of {@link Tenure}.
  */
 public final class ConnectorRunner implements AutoCloseable {
     private static final long MIN_PAUSE_MS = 250;
@@ -32,27 +28,25 @@ public final class ConnectorRunner implements AutoCloseable {
     private static final long STOP_WAIT_MS = 10_000;
 
     /** The server gives a frozen instance up after two and a half of these, and its grace period. */
-    private static final int HEARTBEAT_MS = 3_000;
+    public static final int HEARTBEAT_MS = 3_000;
 
-    private final TableConnector connector;
-    private final ConnectorSpec spec;
+    private final Connector connector;
     private final Supplier<ClientOptions.Builder> sluice;
     private final ConnectorStatus status;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Thread thread;
 
-    public ConnectorRunner(TableConnector connector, Supplier<ClientOptions.Builder> sluice) {
+    public ConnectorRunner(Connector connector, Supplier<ClientOptions.Builder> sluice) {
         this.connector = connector;
-        this.spec = connector.spec();
         this.sluice = sluice;
-        this.status = new ConnectorStatus(spec.name());
-        this.thread = new Thread(this::loop, "connector-" + spec.name());
+        this.status = new ConnectorStatus(connector.name());
+        this.thread = new Thread(this::loop, "connector-" + connector.name());
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(
-                (dead, error) -> status.failed(Phase.FAILING, "restart the process: " + describe(error)));
+                (dead, error) -> status.failed(Phase.FAILING, "restart the process: " + connector.describe(error)));
     }
 
-    public TableConnector connector() {
+    public Connector connector() {
         return connector;
     }
 
@@ -62,27 +56,22 @@ public final class ConnectorRunner implements AutoCloseable {
 
     /** Tries the settings once, and returns the first problem, or null. */
     public @Nullable String check() {
-        return check(List.of(spec));
+        return check(List.of(connector));
     }
 
     /** @param together all connectors of its file, which share quotas and slots */
-    public @Nullable String check(List<ConnectorSpec> together) {
+    public @Nullable String check(List<Connector> together) {
         List<SluiceClient> others = new ArrayList<>();
-        try (SqlSession database = spec.database().open();
-                SluiceClient client = SluiceClient.connect(sluice.get().build())) {
+        try (SluiceClient client = SluiceClient.connect(sluice.get().build())) {
             // The first one tries the quota of connections for all.
-            while (together.indexOf(spec) == 0 && others.size() < together.size() - 1) {
+            while (together.indexOf(connector) == 0 && others.size() < together.size() - 1) {
                 others.add(SluiceClient.connect(sluice.get().build()));
             }
-            QueueProbes.requirePositions(client, spec.positions());
-            spec.row(database).checkRights();
-            var unused = spec.row(database).checkpointId();
-            connector.check(database, client);
-            connector.checkRights(database, client);
-            connector.checkRoom(database, together);
+            QueueProbes.requirePositions(client, connector.positions());
+            connector.check(client, together);
             return null;
         } catch (SQLException | RuntimeException e) {
-            return describe(e);
+            return connector.describe(e);
         } finally {
             others.forEach(SluiceClient::close);
         }
@@ -97,7 +86,7 @@ public final class ConnectorRunner implements AutoCloseable {
         while (pause(pauseMs)) {
             long copiedBefore = status.messageCount();
             ClientOptions options = sluice.get()
-                    .name("connect-" + spec.name())
+                    .name("connect-" + connector.name())
                     .heartbeatMs(HEARTBEAT_MS)
                     .backoffMs(50, 1_000)
                     .listener(status)
@@ -117,10 +106,11 @@ public final class ConnectorRunner implements AutoCloseable {
     /** Reports a failure at once, since closing a client whose node is away takes long. */
     private void attempt(SluiceClient client) {
         try {
-            QueueProbes.requirePositions(client, spec.positions());
+            QueueProbes.requirePositions(client, connector.positions());
             Consumer lease = awaitLease(client);
             if (lease != null) {
-                serve(client, lease.ended());
+                CompletableFuture<Void> leaseLost = lease.ended();
+                connector.run(client, status, () -> stopping.getCount() > 0 && !leaseLost.isDone());
             }
         } catch (Exception e) {
             report(e);
@@ -131,7 +121,9 @@ public final class ConnectorRunner implements AutoCloseable {
         do {
             try {
                 return client.consumer(
-                        spec.positions(), QueueProbes.idle(spec.name()).withExclusive(true), Delivery::ack);
+                        connector.positions(),
+                        QueueProbes.idle(connector.name()).withExclusive(true),
+                        Delivery::ack);
             } catch (SluiceException e) {
                 if (e.code() != ErrorCode.ALREADY_EXISTS) {
                     throw e;
@@ -142,37 +134,15 @@ public final class ConnectorRunner implements AutoCloseable {
         return null;
     }
 
-    private void serve(SluiceClient client, CompletableFuture<Void> leaseLost) throws Exception {
-        try (SqlSession database = spec.database().open()) {
-            PositionRow position = spec.row(database);
-            String id = position.checkpointId();
-            connector.check(database, client);
-            database.rollback();
-            if (id == null) {
-                position.prepare();
-                id = Checkpoint.create(client, spec.positions(), spec.name());
-                position.create(id);
-            } else {
-                // After a restore or a purge. Each connector finds by its row that it has run before.
-                var unused = Checkpoint.createIfGone(client, spec.positions(), id);
-            }
-            // It ends with the client.
-            Checkpoint checkpoint = Checkpoint.open(client, spec.positions(), id);
-            position.claim(id);
-            connector.run(new Tenure(
-                    client,
-                    checkpoint,
-                    database,
-                    position,
-                    status,
-                    () -> stopping.getCount() > 0 && !leaseLost.isDone()));
+    private void report(Exception failure) {
+        if (stopping.getCount() > 0) {
+            status.failed(phaseAfter(failure), connector.describe(failure));
         }
     }
 
-    private void report(Exception failure) {
-        if (stopping.getCount() > 0) {
-            status.failed(passes(failure) ? Phase.WAITING : Phase.FAILING, describe(failure));
-        }
+    /** Returns whether the failure passes by itself, or needs a person. */
+    public static Phase phaseAfter(Throwable failure) {
+        return passes(failure) ? Phase.WAITING : Phase.FAILING;
     }
 
     private static boolean passes(Throwable failure) {
@@ -185,20 +155,6 @@ public final class ConnectorRunner implements AutoCloseable {
         return (failure instanceof SQLException sql
                         && String.valueOf(sql.getSQLState()).matches("(08|40|53|57|70).*|55006|55P03|90020"))
                 || (failure.getCause() != null && passes(failure.getCause()));
-    }
-
-    private String describe(Throwable failure) {
-        String text;
-        if (failure instanceof SluiceException) {
-            text = "Sluice: " + failure.getMessage();
-        } else if (failure instanceof SQLException) {
-            text = "database " + spec.database() + ": " + failure.getMessage();
-        } else if (failure.getCause() != null) {
-            return describe(failure.getCause());
-        } else {
-            text = failure instanceof ConnectorProblem ? String.valueOf(failure.getMessage()) : failure.toString();
-        }
-        return spec.database().redact(text).lines().findFirst().orElse("");
     }
 
     /** Returns whether to go on. */

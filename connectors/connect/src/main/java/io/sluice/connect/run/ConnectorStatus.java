@@ -32,6 +32,7 @@ public final class ConnectorStatus implements ClientListener {
     private long reportedCount;
     private final Set<String> warnings = new LinkedHashSet<>();
     private Map<String, String> paused = Map.of();
+    private Map<String, StreamState> streams = Map.of();
     private volatile long setAsideCount;
     private volatile long behindSinceMs;
 
@@ -52,6 +53,15 @@ public final class ConnectorStatus implements ClientListener {
         }
     }
 
+    /**
+     * One stream of a mirror.
+     *
+     * @param reason cause and remedy if it waits or fails, which quote no message; otherwise empty
+     * @param lagCount the offsets that are not copied yet
+     * @param behindSinceMs as in {@link #behindSince}
+     */
+    public record StreamState(Phase phase, String reason, long lagCount, long behindSinceMs) {}
+
     ConnectorStatus(String name) {
         this.name = name;
     }
@@ -60,6 +70,33 @@ public final class ConnectorStatus implements ClientListener {
     public void copied(int count) {
         messages.addAndGet(count);
         enter(Phase.ACTIVE, "");
+    }
+
+    /** One stream of a mirror has copied so many messages, which says nothing about the state of the others. */
+    public void countCopied(int count) {
+        messages.addAndGet(count);
+    }
+
+    /** An attempt of one stream of a mirror has failed. */
+    public void countFailure() {
+        failures.incrementAndGet();
+    }
+
+    /** @param states by {@code group/queue} at the source; the caller must not change the map afterwards */
+    public synchronized void streams(Map<String, StreamState> states) {
+        streams = states;
+    }
+
+    /** An instance that stands by does not know them. */
+    public synchronized Map<String, StreamState> streams() {
+        return phase == Phase.STANDBY ? Map.of() : streams;
+    }
+
+    /** From now on the lag grows, even if there was none: the connector cannot see its input. */
+    public synchronized void inputLost() {
+        if (behindSinceMs == 0) {
+            behindSinceMs = System.currentTimeMillis();
+        }
     }
 
     /** The oldest input that is not copied yet dates from this time; 0 if there is none. */
@@ -132,6 +169,11 @@ public final class ConnectorStatus implements ClientListener {
         if (tables.size() > MAX_WARNINGS) {
             notes.add((tables.size() - MAX_WARNINGS) + " more tables are paused");
         }
+        streams().entrySet().stream()
+                .filter(stream -> stream.getValue().phase() == Phase.FAILING)
+                .limit(MAX_WARNINGS)
+                .forEach(stream -> notes.add(
+                        stream.getKey() + " is stopped: " + stream.getValue().reason()));
         return name + ": " + phase().label() + notes;
     }
 
