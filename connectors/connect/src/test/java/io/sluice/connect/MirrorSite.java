@@ -30,9 +30,10 @@ record MirrorSite(LocalCluster cluster, String tenant, Path directory) {
     /** It has the state queue {@code positions}, and the API key {@code all}, whose secret differs between sites. */
     static MirrorSite create(LocalCluster cluster, String tenant, Path directory) throws IOException {
         MirrorSite site = new MirrorSite(cluster, tenant, directory);
-        site.admin("PUT", "", """
+        String definition = """
                 {"keys": [{"name": "all", "secret": "%s", "permissions": ["publish:*/*", "consume:*/*", "manage:*/*"]}],
-                 "groups": [{"name": "shop", "queues": [{"name": "positions", "form": "state"}]}]}""".formatted(site.key()));
+                 "groups": [{"name": "shop", "queues": [{"name": "positions", "form": "state"}]}]}""";
+        site.admin("PUT", "", definition.formatted(site.key()));
         return site;
     }
 

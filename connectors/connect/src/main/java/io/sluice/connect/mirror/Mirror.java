@@ -147,7 +147,7 @@ public final class Mirror implements Connector {
         }
     }
 
-    /** Prints for each stream whether its copy has arrived at the source's last message, and returns whether all have. */
+    /** Prints for each stream whether its copy has the source's last messages, and returns whether all have. */
     public boolean compare(Consumer<String> out) {
         boolean complete = true;
         try (SluiceClient source = connectToSource(ClientListener.NONE);

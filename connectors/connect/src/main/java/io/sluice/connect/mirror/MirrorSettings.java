@@ -46,7 +46,8 @@ record MirrorSettings(
         if (group.equals(targetGroup) && isSameTenant(SluiceUrl.parse(from.url()), SluiceUrl.parse(target.url()))) {
             throw source.wrong(
                     "url",
-                    "the mirror would copy streams onto themselves: name another cluster or tenant, or set targetGroup");
+                    "the mirror would copy streams onto themselves: name another cluster or tenant,"
+                            + " or set targetGroup");
         }
         return new MirrorSettings(
                 from,

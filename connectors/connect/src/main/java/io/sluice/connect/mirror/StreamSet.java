@@ -25,7 +25,7 @@ final class StreamSet implements AutoCloseable {
         this.run = run;
     }
 
-    /** Starts the streams that match now, and ends those that the source has deleted. After a failure, the others go on. */
+    /** Starts the streams that match now, and ends those that the source has deleted. A failure stops none. */
     void scan() {
         try {
             Map<String, Integer> wanted = run.mirror().wantedStreams();

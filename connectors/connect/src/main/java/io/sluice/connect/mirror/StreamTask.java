@@ -6,7 +6,9 @@ import io.sluice.connect.run.ConnectorStatus.StreamState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link StreamCopier} of one stream on a thread of its own, and again after any failure. Safe for any thread. */
+/**
+ * Runs the {@link StreamCopier} of one stream on a thread of its own, and again after any failure. Safe for any thread.
+ */
 final class StreamTask {
     private static final Logger LOG = LoggerFactory.getLogger(StreamTask.class);
     private static final long MIN_PAUSE_MS = 250;

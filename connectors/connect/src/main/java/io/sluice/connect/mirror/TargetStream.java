@@ -103,7 +103,8 @@ record TargetStream(SiteApi api, String name) {
                 if (count > writtenCount(current, partition)) {
                     throw new ConnectorProblem(
                             "the target has messages that this mirror did not write. If producers have moved there,"
-                                    + " or mirrors form a loop, remove this mirror. Otherwise delete the target's stream to copy it again");
+                                    + " or mirrors form a loop, remove this mirror. Otherwise delete the"
+                                    + " target's stream to copy it again");
                 }
                 missingCount += Math.max(0, writtenCount(arrived, partition) - count);
             }
