@@ -57,6 +57,7 @@ final class Runner implements AutoCloseable {
                 perform(stage, operations.get(begun++));
             }
             stage.judges().forEach(judge -> judge.conclude(0));
+            stage.shares().forEach(rule -> rule.compare(0));
             stage.closeClients();
             cleanup.deleteEverything();
             cleanup.checkHeap();
@@ -108,6 +109,7 @@ final class Runner implements AutoCloseable {
                 .computeIfAbsent(name, each -> new int[Result.Outcome.values().length])[
                 result.outcome().ordinal()]++;
         nodes.check();
+        stage.shares().get(operation.tenant()).ownerChanged(operation, result);
         for (Judge judge : judges) {
             judge.after(operation, row.effect(), result);
         }

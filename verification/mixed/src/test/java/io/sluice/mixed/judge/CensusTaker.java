@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,14 +44,37 @@ final class CensusTaker {
         this.tenant = tenant;
     }
 
+    private interface Attempt<T> {
+        @Nullable
+        T make() throws Unavailable;
+    }
+
     /** Returns null while the tenant is suspended, since no key may look at its messages then. */
     @Nullable
     Census take(int atNode) {
+        return insist(atNode, this::attempt);
+    }
+
+    /** Returns the messages in the target of a link, or null if it is deleted or its tenant is suspended. */
+    @Nullable
+    List<QueueState.Stored> copies(int atNode, Target target) {
+        return insist(atNode, () -> {
+            JsonObject view = nodes.read(node, tenant.path());
+            if (options(view, target).isEmpty() || view.getBoolean("suspended")) {
+                return null;
+            }
+            List<QueueState.Stored> messages = new ArrayList<>();
+            peek(target, "ready", messages);
+            return messages;
+        });
+    }
+
+    private <T> @Nullable T insist(int atNode, Attempt<T> attempt) {
         node = atNode;
-        Census[] taken = new Census[1];
+        AtomicReference<T> taken = new AtomicReference<>();
         boolean answered = Patience.await(Patience.LONG, () -> {
             try {
-                taken[0] = attempt();
+                taken.set(attempt.make());
                 return true;
             } catch (Unavailable e) {
                 obstacle = e.getMessage();
@@ -61,7 +85,7 @@ final class CensusTaker {
         if (!answered) {
             throw new Finding(Finding.Rule.MESSAGES, "the queues stay out of reach: " + obstacle);
         }
-        return taken[0];
+        return taken.get();
     }
 
     private @Nullable Census attempt() throws Unavailable {
@@ -95,6 +119,10 @@ final class CensusTaker {
         long unlisted = row.getLong("forwarding", 0L) + row.getLong("refilling", 0L);
         Set<String> temporary = new HashSet<>();
         List<QueueState.Stored> messages = new ArrayList<>();
+        if (queue.group().equals(ShareRule.GROUP)) {
+            // Its messages are the other tenant's, and ShareRule judges them.
+            return new QueueState(row, inMemory, temporary, messages, 0);
+        }
         if (row.getLong("ready", 0L) > 0) {
             row.put(QueueState.POLICY_TTL, policyTtlMs(queue));
         }
@@ -122,19 +150,23 @@ final class CensusTaker {
             fetchHeldBack(queue, QueueState.partitions(row), messages);
         }
         if (!row.getString("form").equals("work")) {
-            long unnamedCount = row.getString("form").equals("topic") ? row.getLong("consumers", 0L) : 0;
-            for (JsonObject subscription : Reply.rows(read(queue.path() + "/subscriptions"), "subscriptions")) {
-                unnamedCount -= subscription.getLong("consumers", 0L);
-                if (!subscription.getBoolean("durable")) {
-                    temporary.add(subscription.getString("name"));
-                }
-            }
-            // No list has the subscriptions of consumers that name none.
-            for (long i = 0; i < unnamedCount; i++) {
-                temporary.add("unnamed " + i);
-            }
+            listTemporarySubscriptions(queue, row, temporary);
         }
         return new QueueState(row, inMemory, temporary, messages, unlisted);
+    }
+
+    private void listTemporarySubscriptions(Target queue, JsonObject row, Set<String> into) throws Unavailable {
+        long unnamedCount = row.getString("form").equals("topic") ? row.getLong("consumers", 0L) : 0;
+        for (JsonObject subscription : Reply.rows(read(queue.path() + "/subscriptions"), "subscriptions")) {
+            unnamedCount -= subscription.getLong("consumers", 0L);
+            if (!subscription.getBoolean("durable")) {
+                into.add(subscription.getString("name"));
+            }
+        }
+        // No list has the subscriptions of consumers that name none.
+        for (long i = 0; i < unnamedCount; i++) {
+            into.add("unnamed " + i);
+        }
     }
 
     /** The list of queues does not show what policies set. Returns 0 for no time to live. */

@@ -9,6 +9,7 @@ import io.sluice.mixed.run.Target;
 import io.sluice.mixed.run.Tenant;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,6 +25,7 @@ public final class Judge {
     /** How long a message may be on the move between two queues, or a counter may be behind. */
     private static final Duration IN_MOTION = Duration.ofSeconds(6);
 
+    private final Tenant tenant;
     private final CensusTaker taker;
     private final Ledger ledger;
     private final MessageRule messages;
@@ -45,12 +47,17 @@ public final class Judge {
     }
 
     public Judge(Nodes nodes, Tenant tenant) {
+        this.tenant = tenant;
         taker = new CensusTaker(nodes, tenant);
         ledger = new Ledger(tenant.name());
         messages = new MessageRule(nodes, ledger);
         order = new OrderRule(ledger);
         transactions = new TransactionRule(ledger);
         quotas = new QuotaRule(nodes, tenant);
+    }
+
+    Tenant tenant() {
+        return tenant;
     }
 
     public Ledger ledger() {
@@ -163,10 +170,26 @@ public final class Judge {
 
     /** Judges what has happened since the last census. */
     public void conclude(int node) {
+        current(node);
+    }
+
+    /** Concludes, and returns the new census, or null while the tenant is suspended. */
+    @Nullable
+    Census current(int node) {
         Census now = accountedCensus(node);
         if (now != null) {
             accept(now);
         }
+        return now;
+    }
+
+    @Nullable
+    List<QueueState.Stored> copies(int node, Target target) {
+        return taker.copies(node, target);
+    }
+
+    boolean hasStorageQuota() {
+        return last.quota("storageBytes") < Long.MAX_VALUE;
     }
 
     /** Gives waiting messages a moment to arrive. Without it, their loss would count for later traffic. */

@@ -18,6 +18,10 @@ public final class Ledger {
 
     static final class Entry {
         final String id;
+        /** Counts the tenant's messages from 1. */
+        final int number;
+
+        final Target sentTo;
         /** The queue or exchange that it was sent to, and later the queues that had it at the last sight. */
         Set<Target> places;
 
@@ -33,7 +37,9 @@ public final class Ledger {
         @Nullable
         KafkaTransaction transaction;
 
-        private Entry(String id, Target place, int arrival) {
+        private Entry(String id, int number, Target place, int arrival) {
+            this.number = number;
+            this.sentTo = place;
             this.id = id;
             this.places = Set.of(place);
             this.arrival = arrival;
@@ -61,7 +67,7 @@ public final class Ledger {
     /** Returns the body of a new message. */
     public String write(Target target, int paddingBytes) {
         String id = tenant + "#" + (entries.size() + 1);
-        entries.put(id, new Entry(id, target, clock));
+        entries.put(id, new Entry(id, entries.size() + 1, target, clock));
         return id + " " + "x".repeat(paddingBytes);
     }
 
@@ -77,6 +83,10 @@ public final class Ledger {
                     Finding.Rule.PERMISSIONS, tenant + " sees the message '" + id + "', which is not its own");
         }
         return entry;
+    }
+
+    int size() {
+        return entries.size();
     }
 
     /** The number of censuses so far. */

@@ -39,6 +39,13 @@ final class QuotaRule {
         };
     }
 
+    private static long copiedBytes(Census census) {
+        return census.queues().entrySet().stream()
+                .filter(queue -> queue.getKey().group().equals(ShareRule.GROUP))
+                .mapToLong(queue -> queue.getValue().figure("bytes"))
+                .sum();
+    }
+
     /** Waits until all nodes know the use that the census shows. */
     void awaitReport(Census census) {
         reported = QUOTAS.stream().anyMatch(quota -> census.quota(quota) < Long.MAX_VALUE)
@@ -66,7 +73,9 @@ final class QuotaRule {
         for (String quota : judged ? QUOTAS : List.<String>of()) {
             long limit = Math.max(before.quota(quota), now.quota(quota));
             long from = use(before, quota);
-            long to = use(now, quota);
+            // A link copies in the background, and may cross the quota as a publisher does.
+            long copied = quota.equals("storageBytes") ? Math.max(0, copiedBytes(now) - copiedBytes(before)) : 0;
+            long to = use(now, quota) - copied;
             if (to > limit && to > from && (from > limit || !publishes || !quota.equals("storageBytes"))) {
                 throw Finding.suspected(
                         Finding.Rule.QUOTAS,

@@ -9,6 +9,7 @@ public final class Finding extends AssertionError {
         MESSAGES,
         TRANSACTIONS,
         ORDER,
+        SHARES,
         PERMISSIONS,
         QUOTAS,
         NODES,

@@ -94,7 +94,11 @@ final class RouteCall {
     private static String fill(String template, Stage stage, Operation operation) {
         return PARAMETER.matcher(template).replaceAll(found -> {
             String name = found.group(1);
-            Object common = name.equals("tenant") ? stage.tenant(operation).name() : operation.text(name);
+            Object common = switch (name) {
+                case "tenant" -> stage.tenant(operation).name();
+                case "owner", "reader" -> stage.otherTenant(operation).name();
+                default -> operation.text(name);
+            };
             return URLEncoder.encode(
                     operation.object("path").getValue(name, common).toString(), UTF_8);
         });

@@ -1,5 +1,6 @@
 package io.sluice.mixed.table;
 
+import io.sluice.mixed.judge.ShareRule;
 import io.sluice.mixed.run.Operation;
 import io.sluice.mixed.run.Target;
 import io.vertx.core.json.JsonObject;
@@ -40,6 +41,7 @@ final class Scenes {
                 this::openTransaction,
                 this::openTransaction,
                 this::lateEnd,
+                this::sharedStream,
                 this::subscriptions,
                 this::undoneSubscription,
                 this::changedSubscription,
@@ -334,6 +336,80 @@ final class Scenes {
                 dice.any(write, drawn("take").with("slot", 0)),
                 end,
                 drawn("take").with("slot", 0));
+    }
+
+    private static Operation byReader(Operation operation) {
+        return operation.with("tenant", 1 - operation.tenant());
+    }
+
+    /** The other tenant copies a stream with an open transaction, perhaps so slowly that a change finds it at work. */
+    List<Operation> sharedStream() {
+        Target into = ShareRule.targetOf(dice.target());
+        Operation offer = byApp("putOffer").with("query", new JsonObject());
+        Operation accept = byReader(byApp("putLink"));
+        Operation write = byApp("kafkaWrite");
+        String rate = "publish.messagesPerSecond";
+        return scene(
+                freshStream(dice.target().queue()),
+                backlog(4),
+                byReader(plain("putGroup").with("group", into.group()).with("body", new JsonObject())),
+                byReader(plain("putQueue")
+                        .with("group", into.group())
+                        .with("queue", into.queue())
+                        .with("body", JsonObject.of("form", "stream"))),
+                dice.percent(50) ? byReader(limit(rate, JsonObject.of("rate", 20, "burst", 1))) : List.of(),
+                dice.any(scene(offer, accept), scene(accept.with("query", JsonObject.of("wait", true)), offer)),
+                backlog(10),
+                aroundLink(),
+                write,
+                backlog(4),
+                aroundLink(),
+                drawn("kafkaEnd").with("id", write.text("id")),
+                byReader(limit(rate, "unlimited")),
+                backlog(4),
+                drawn("compareCopies"));
+    }
+
+    private Object aroundLink() {
+        return dice.any(
+                drawn("restart").with("kill", true),
+                drawn("restart"),
+                plain("moveGroup"),
+                byReader(plain("moveGroup").with("group", ShareRule.GROUP)),
+                scene(byApp("revokeOffer"), backlog(4), drawn("compareCopies"), byApp("putOffer")),
+                scene(byApp("revokeOffer"), backlog(4), oneOf("restart", "patchQueue"), byApp("putOffer")),
+                scene(byApp("putOffer"), backlog(4)),
+                scene(byReader(byApp("removeLink")), backlog(2), byReader(byApp("putLink"))),
+                plain("patchQueue")
+                        .with("query", JsonObject.of("force", true))
+                        .with("body", JsonObject.of("partitions", 4)),
+                scene(plain("deleteQueue"), byApp("undeleteQueue")),
+                oneOf("purgeQueue", "kafkaDeleteRecords", "patchGroup", "patchQueue"),
+                absentTenant(),
+                scene(byReader(plain("suspendTenant")), backlog(3), byReader(plain("resumeTenant"))),
+                scene(
+                        byReader(limit("messageBytes", 2_000)),
+                        backlog(1).with("bytes", 3_000),
+                        drawn("compareCopies"),
+                        byReader(drawn("skipLinkMessage")),
+                        byReader(limit("messageBytes", "unlimited"))),
+                narrowSharingKeys());
+    }
+
+    /** Keys that may lack one permission change the offer and the link. */
+    private List<Operation> narrowSharingKeys() {
+        String key = "narrow" + dice.below(1000);
+        Target into = ShareRule.targetOf(dice.target());
+        List<String> permissions = Stream.of(
+                        "manage:keys", "consume:" + dice.target(), "manage:" + into, "publish:" + into)
+                .filter(one -> dice.percent(60))
+                .toList();
+        Operation makeKey = plain("makeKey").with("body", Definitions.key(key, permissions));
+        return scene(
+                makeKey,
+                byReader(makeKey),
+                oneOf("putOffer", "revokeOffer").with("key", key),
+                byReader(oneOf("putLink", "removeLink").with("key", key)));
     }
 
     /** The end of one transaction arrives while the next is open. */

@@ -3,6 +3,7 @@ package io.sluice.mixed.table;
 import io.sluice.mixed.clients.Client;
 import io.sluice.mixed.clients.Protocol;
 import io.sluice.mixed.judge.Judge;
+import io.sluice.mixed.judge.ShareRule;
 import io.sluice.mixed.run.Login;
 import io.sluice.mixed.run.Nodes;
 import io.sluice.mixed.run.Operation;
@@ -30,6 +31,7 @@ public final class Stage {
 
     private final List<Tenant> tenants;
     private final List<Judge> judges;
+    private final List<ShareRule> shares;
     private final Map<String, Client> connections = new HashMap<>();
 
     /** Something to do on a connection. */
@@ -43,6 +45,17 @@ public final class Stage {
         this.routes = routes;
         tenants = List.of(new Tenant(name + "a"), new Tenant(name + "b"));
         judges = tenants.stream().map(tenant -> new Judge(nodes, tenant)).toList();
+        shares = List.of(
+                new ShareRule(nodes, judges.get(0), judges.get(1)), new ShareRule(nodes, judges.get(1), judges.get(0)));
+    }
+
+    /** By the tenant that owns the sources. */
+    public List<ShareRule> shares() {
+        return shares;
+    }
+
+    Tenant otherTenant(Operation operation) {
+        return tenants.get(1 - operation.tenant());
     }
 
     public List<Judge> judges() {
@@ -66,7 +79,7 @@ public final class Stage {
     }
 
     private Login strangersLogin(Operation operation) {
-        return tenants.get(1 - operation.tenant()).login(Dice.FULL_KEY);
+        return otherTenant(operation).login(Dice.FULL_KEY);
     }
 
     /** For the admin API, where a stranger logs in to its own tenant. */

@@ -29,6 +29,7 @@ public final class Table {
                         AdapterRows.rows(),
                         KafkaTransactionRows.rows(),
                         QueueRouteRows.rows(),
+                        ShareRouteRows.rows(),
                         TenantRouteRows.rows())
                 .flatMap(List::stream)
                 .forEach(row -> {
@@ -55,8 +56,9 @@ public final class Table {
             operations.addAll(scenes.onboarding(tenant == 0 ? 3 : 1));
         }
         int end = operations.size() + count;
-        // Few of the drawn queues are streams, and a run may end early: so each begins with a transaction.
+        // Few of the drawn queues are streams, and a run may end early: so each begins with a transaction and a link.
         operations.addAll(scenes.openTransaction());
+        operations.addAll(scenes.sharedStream());
         while (operations.size() < end) {
             dice.wander();
             operations.addAll(dice.percent(SCENE_PERCENT) ? scenes.any() : List.of(draw(dice, dice.of(lots))));
