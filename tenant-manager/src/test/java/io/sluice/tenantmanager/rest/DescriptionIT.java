@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.SomeClients;
+import io.sluice.tenantmanager.spi.LinkStatus;
 import io.sluice.tenantmanager.spi.OwnVersion;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.Test;
 @VertxTest
 class DescriptionIT {
     private static final String QUEUES = "/tenants/acme/groups/orders/queues";
+    private static final String OFFER = "/tenants/acme/offers/orders/history/reader";
+    private static final String LINK = "/tenants/reader/links/acme/orders/history";
 
     /** One successful request for each route, in an order in which they succeed. */
     static final List<String> REQUESTS = List.of(
@@ -130,6 +134,18 @@ class DescriptionIT {
             "POST " + QUEUES + "/events/subscriptions/billing/purge",
             "PUT " + QUEUES + "/history {'form':'stream','maxAgeMs':60000}",
             "POST " + QUEUES + "/history/subscriptions/billing/seek {'to':'earliest'}",
+            "PUT /tenants/reader {'groups':[{'name':'in','queues':[{'name':'q'}]}]}",
+            "PUT " + OFFER + "?dryRun=true {}",
+            "PUT " + OFFER + " {'filter':'a.*','history':true}",
+            "PUT " + LINK + "?dryRun=true {'into':'in/q'}",
+            "PUT " + LINK + " {'into':'in/q'}",
+            "GET /tenants/acme/offers",
+            "GET /tenants/reader/links",
+            "POST " + LINK + "/skip {'partition':0,'offset':3}",
+            "DELETE " + LINK + "?dryRun=true",
+            "DELETE " + LINK,
+            "DELETE " + OFFER + "?dryRun=true",
+            "DELETE " + OFFER,
             "DELETE " + QUEUES + "/events/subscriptions/billing",
             "POST " + QUEUES + "/events/subscriptions/billing/undelete?as=back",
             "DELETE " + QUEUES + "/events/subscriptions/billing?purge=true",
@@ -169,6 +185,16 @@ class DescriptionIT {
             "POST /deleted-tenants/acme/purge",
             "GET /purge-receipts");
 
+    /** Gives the fakes what the requests need: an open transaction, offsets of streams, and a stalled link. */
+    static void prepare(AdminServer server) {
+        server.shards.transactions = TransactionRoutesIT.open("a");
+        server.shards.figures.putAll(Map.of("firstOffset", 1L, "nextOffset", 5L));
+        LinkStatus.Progress progress = new LinkStatus.Progress(2, 0, 0, 1_000);
+        List<LinkStatus.Blocked> blocked = List.of(new LinkStatus.Blocked(0, 3, 3, 0));
+        server.manager.showLinks(
+                id -> new LinkStatus("reader", "acme:orders/history", progress, 6_000, "too large", blocked));
+    }
+
     @Test
     void everyRouteAnswersAsDescribed(Vertx vertx) throws Exception {
         try (AdminServer server = new AdminServer(vertx, new MemoryLogNode())) {
@@ -181,7 +207,7 @@ class DescriptionIT {
             for (String node : nodes) {
                 server.manager.enter(node, nodes, 4, 3, false).await(60, TimeUnit.SECONDS);
             }
-            server.shards.transactions = TransactionRoutesIT.open("a");
+            prepare(server);
             for (String request : REQUESTS) {
                 String[] words = request.split(" ", 3);
                 String body = words.length == 3 ? words[2] : null;

@@ -49,7 +49,7 @@ class RoleTableIT {
             assertThat(server.send("POST", "/version/raise", null, own).status() == 403)
                     .isEqualTo(!role.equals("admin"));
 
-            server.shards.transactions = TransactionRoutesIT.open("a");
+            DescriptionIT.prepare(server);
             for (String request : DescriptionIT.REQUESTS) {
                 String[] words = request.split(" ", 3);
                 String body = words.length == 3 ? words[2] : null;

@@ -95,6 +95,27 @@ class TenantAccessIT {
     }
 
     @Test
+    void theOffersAndLinksOfOtherTenantsDoNotExistForAKey() throws Exception {
+        for (String request : List.of(
+                "GET /offers",
+                "PUT /offers/orders/created/acme {}",
+                "DELETE /offers/orders/created/acme",
+                "GET /links",
+                "PUT /links/acme/orders/created?wait=true {'into':'orders/created'}",
+                "DELETE /links/acme/orders/created",
+                "POST /links/acme/orders/created/skip {'offset':1}")) {
+            String[] words = request.split(" ", 3);
+            String body = words.length == 3 ? words[2] : null;
+            Answer other = server.send(words[0], "/tenants/umbra" + words[1], body, manager);
+            Answer nobody = server.send(words[0], "/tenants/nobody" + words[1], body, manager);
+
+            assertThat(other.status()).as(request).isEqualTo(404);
+            assertThat(other.raw().body().replace("umbra", "X"))
+                    .isEqualTo(nobody.raw().body().replace("nobody", "X"));
+        }
+    }
+
+    @Test
     void whatOnlyTheOperatorMaySeeOrDoIsRefused() throws Exception {
         for (String path :
                 new String[] {"/tenants", "/now", "/connections", "/events", "/cluster", "/audit", "/plans", "/pending"
