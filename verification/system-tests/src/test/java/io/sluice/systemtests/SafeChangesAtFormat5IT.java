@@ -1,8 +1,10 @@
 package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.nodes.EmbeddedNodes;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.testkit.Tenant;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,5 +41,20 @@ class SafeChangesAtFormat5IT {
         assertThat(cli.call("export --definitions owner").out())
                 .contains("stream")
                 .doesNotContain("links");
+    }
+
+    @Test
+    void offersAndLinksAreRefusedWithTheRemedy() {
+        Team shop = Team.create(sluice.cluster(), "shop").define("orders/events", "'form':'stream'");
+        Team billing = Team.create(sluice.cluster(), "billing").define("inbox/orders", "");
+        String offer = "/v1/tenants/" + shop.name() + "/offers/orders/events/" + billing.name();
+        String link = "/v1/tenants/" + billing.name() + "/links/" + shop.name() + "/orders/events?wait=true";
+
+        assertThatThrownBy(() -> shop.node().admin("PUT", offer, "{}"))
+                .hasMessageContainingAll("needs format version 6", FormatVersion.REMEDY);
+        assertThatThrownBy(() -> shop.node().admin("PUT", link, "{\"into\":\"inbox/orders\"}"))
+                .hasMessageContainingAll("needs format version 6", FormatVersion.REMEDY);
+        assertThat(shop.call("GET", "/offers", "").ok().getJsonArray("offers")).isEmpty();
+        assertThat(billing.call("GET", "/links", "").ok().getJsonArray("links")).isEmpty();
     }
 }
