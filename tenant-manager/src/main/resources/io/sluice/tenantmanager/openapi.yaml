@@ -8465,7 +8465,7 @@ components:
         filter:
           description: >-
             The message keys that the offer covers, as in the filter of a subscription. A new offer covers all keys, as
-            `#` does. A change applies to the messages that the link has not read yet.
+            `#` does. A change applies from the link's stored position on.
           type: string
           minLength: 1
           maxLength: 255

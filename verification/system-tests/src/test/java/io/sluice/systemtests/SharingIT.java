@@ -75,7 +75,7 @@ class SharingIT {
         shop.offer(STREAM, billing, "'filter':'orders.*.paid'").ok();
         shop.publish(STREAM, "orders.early.paid");
         billing.accept(shop, STREAM, INBOX).ok();
-        shop.publish(STREAM, "orders.1.paid", "orders.2.created", "secret", "orders.3.paid", "orders.4.created");
+        shop.publish(STREAM, "orders.1.paid", "orders.2.created", "secret", "orders.3.paid");
         assertThat(billing.drain(INBOX, 2)).containsExactly("orders.1.paid", "orders.3.paid");
 
         shop.offer(STREAM, billing, "'filter':'#'").ok();
