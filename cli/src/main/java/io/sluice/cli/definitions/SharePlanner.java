@@ -37,8 +37,8 @@ final class SharePlanner {
     /** The present offers and links by name, except for those whose queues are deleted. */
     private final Map<String, JsonNode> present = new HashMap<>();
 
-    /** The offers to this tenant by source, and whether each is accepted. */
-    private final Map<String, Boolean> received = new HashMap<>();
+    /** The offers to this tenant by source. */
+private final Map<String, JsonNode> received = new HashMap<>();
 
     /** The offers and links to prune by name, including the links that get another target. */
     private final Map<String, Pruned> pruned = new LinkedHashMap<>();
@@ -94,7 +94,7 @@ final class SharePlanner {
     private void readLinks(boolean prune) {
         JsonNode response = fetch(LINKS);
         for (JsonNode offer : response.path("received")) {
-            received.put(offer.path("source").asText(), offer.path("accepted").asBoolean());
+            received.put(offer.path("source").asText(), offer);
         }
         for (JsonNode view : response.path(LINKS)) {
             Link link = Link.of(view);
@@ -142,7 +142,7 @@ final class SharePlanner {
                 tenantSteps.add(earlyCount++, remove(each.path()));
             }
         }
-        declared.offers().forEach((name, offer) -> naming(name, () -> planOffer(offer, later)));
+        declared.offers().forEach((name, offer) -> naming(name, () -> planOffer(offer, tenantSteps, later)));
         declared.links().forEach((name, link) -> naming(name, () -> planLink(link, later)));
     }
 
@@ -180,7 +180,7 @@ final class SharePlanner {
         });
     }
 
-    private void planOffer(Offer offer, ShareSteps later) {
+    private void planOffer(Offer offer, List<Step> tenantSteps, ShareSteps later) {
         QueueShape stream = shapeAfterRun(offer.stream());
         if (!stream.form().equals("stream")) {
             throw new CliException("queue " + offer.stream() + " has form " + stream.form()
@@ -196,7 +196,12 @@ final class SharePlanner {
                 AdminApi.JSON.createObjectNode().put("filter", offer.filter()).put("history", offer.history());
         boolean isAhead = !stream.equals(QueueShape.in(before, offer.stream()));
         Step step = put(path(offer), body, isAhead, () -> creationOf(offer));
-        later.addOffer(new ShareSteps.Route(tenant + ":" + offer.stream(), offer.to()), step);
+        if (known != null && !offer.filter().equals(KeyFilter.ALL)) {
+            // The same run may route messages into the stream that the new filter is to keep from the reader.
+            tenantSteps.add(0, step);
+        } else {
+            later.addOffer(new ShareSteps.Route(tenant + ":" + offer.stream(), offer.to()), step);
+        }
     }
 
     private static ObjectNode creationOf(Offer offer) {
@@ -223,11 +228,17 @@ final class SharePlanner {
         }
         ShareSteps.Route route = new ShareSteps.Route(link.source(), tenant);
         boolean isReplaced = pruned.containsKey(link.name());
+        JsonNode offer = received.get(link.source());
+        // The dry run of a replacement stops at the old link, which would be removed before the new one is refused.
+        if (isReplaced && offer != null && target.partitions() != 1 && target.partitions() != offer.path("partitions").asInt()) {
+            throw new CliException("queue " + link.into() + " has " + target.partitions() + " partitions, and the stream has "
+                    + offer.path("partitions") + ": use a queue with one partition, or with as many as the stream");
+        }
         JsonNode known = isReplaced ? null : present.get(link.name());
         if (known != null && !Link.of(known).equals(link)) {
             throw new CliException("it copies into " + Link.of(known).into() + ", and a link cannot change its target:"
                     + " add --prune to replace it with a new link, which does not continue at its position");
-        } else if (known != null && received.getOrDefault(link.source(), true)) {
+        } else if (known != null && (offer == null || offer.path("accepted").asBoolean())) {
             String state = known.path("state").asText();
             if (IDLE_STATES.contains(state)) {
                 later.addIdleLink(

@@ -171,6 +171,9 @@ class SharingRulesIT {
         billing.call("DELETE", Team.path(INBOX) + "?safe=true", "").refused(409, "copies into it");
         billing.call("DELETE", "/links/" + shop.name() + "/" + STREAM + "?safe=true", "")
                 .refused(409, "link:");
+        billing.call("DELETE", Team.path(INBOX), "").ok();
+        billing.define(INBOX, "").call("PUT", "/links/" + shop.name() + "/" + STREAM + "?safe=true", "{'into':'" + INBOX + "'}")
+                .refused(409, "position would be lost");
         shop.call("DELETE", offer + "?safe=true&allow=" + offerItem, "").ok();
     }
 }

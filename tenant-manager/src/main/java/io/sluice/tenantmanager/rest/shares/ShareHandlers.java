@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists and changes the offers and links of a tenant. */
 public record ShareHandlers(ControlState state, ChangeResponder changes, DataShards shards, LinkList running) {
-    public void addTo(Map<String, Consumer<Request>> handlers) {
+    /** Every other tenant may make offers. One that is not listed can still be accepted. */
+private static final int MAX_RECEIVED = 1_000;
+
+public void addTo(Map<String, Consumer<Request>> handlers) {
         handlers.put("listOffers", this::listOffers);
         handlers.put("putOffer", this::putOffer);
         handlers.put("revokeOffer", this::revokeOffer);
@@ -63,6 +66,7 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
         List<LinkRules.OpenOffer> received = state.shares().all().keySet().stream()
                 .flatMap(ownerId -> LinkRules.open(state, state.tenant(ownerId), readerId))
                 .sorted(Comparator.comparing(LinkRules.OpenOffer::name))
+.limit(MAX_RECEIVED)
                 .toList();
         respond(
                 request,

@@ -71,7 +71,7 @@ public final class Removals {
         if (tenant == null || !(result instanceof ControlResult.Done done)) {
             return Removal.nothing(name);
         } else if (command instanceof ShareCommand share) {
-            return sharesOf(tenant).of(share);
+            return sharesOf(tenant).of(share, done);
         } else if (command instanceof ControlCommand.DeleteTenant
                 || command instanceof OffboardingCommand.RetireTenant) {
             return ofTenant(tenant);

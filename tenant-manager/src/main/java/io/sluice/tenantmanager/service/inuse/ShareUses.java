@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 
 /** Finds the accepted offers and the links that a change would stop. They count as in use, however idle they are. */
 record ShareUses(Shares shares, TenantRecord tenant) {
-    Removal of(ShareCommand command) {
+    /** @param done its preview, which shows whether an acceptance replaces a link */
+Removal of(ShareCommand command, ControlResult.Done done) {
+boolean removesLink = command instanceof ShareCommand.RemoveLink || command instanceof ShareCommand.PutLink && done.created();
         TenantShares own = shares.of(tenant.id());
         Stream<UseFinding> uses = Stream.empty();
         if (command instanceof ShareCommand.RevokeOffer revoke) {
@@ -30,19 +32,23 @@ record ShareUses(Shares shares, TenantRecord tenant) {
                             && offer.reader().equals(put.reader())
                             && !offer.filter().equals(put.filter()))
                     .flatMap(offer -> ofOffer(offer, "the filter of the " + offer.describe()));
-        } else if (command instanceof ShareCommand.RemoveLink remove) {
-            uses = own.link(remove.link()).stream()
+        } else if (removesLink) {
+uses = own.link(linkName(command)).stream()
                     .filter(link -> shares.offerOf(link).isPresent())
                     .map(link -> UseFinding.found(
                             ItemNames.of("link", tenant.name(), link.owner(), link.group(), link.queue()),
                             link.describe(),
-                            "it copies the stream, and its position would be lost"));
+                            "it has an offer, and its position would be lost"));
         }
         List<UseFinding> found = uses.toList();
         return new Removal(tenant.name(), "", requester -> Future.succeededFuture(found));
     }
 
-    private Stream<UseFinding> ofOffer(Offer offer, String subject) {
+    private static String linkName(ShareCommand command) {
+return command instanceof ShareCommand.PutLink put ? put.link() : ((ShareCommand.RemoveLink) command).link();
+}
+
+private Stream<UseFinding> ofOffer(Offer offer, String subject) {
         String item = ItemNames.of(
                 "offer", tenant.name(), offer.stream().group(), offer.stream().queue(), offer.reader());
         return shares.linkOf(offer).stream()
