@@ -38,7 +38,7 @@ final class SharePlanner {
     private final Map<String, JsonNode> present = new HashMap<>();
 
     /** The offers to this tenant by source. */
-private final Map<String, JsonNode> received = new HashMap<>();
+    private final Map<String, JsonNode> received = new HashMap<>();
 
     /** The offers and links to prune by name, including the links that get another target. */
     private final Map<String, Pruned> pruned = new LinkedHashMap<>();
@@ -230,9 +230,13 @@ private final Map<String, JsonNode> received = new HashMap<>();
         boolean isReplaced = pruned.containsKey(link.name());
         JsonNode offer = received.get(link.source());
         // The dry run of a replacement stops at the old link, which would be removed before the new one is refused.
-        if (isReplaced && offer != null && target.partitions() != 1 && target.partitions() != offer.path("partitions").asInt()) {
-            throw new CliException("queue " + link.into() + " has " + target.partitions() + " partitions, and the stream has "
-                    + offer.path("partitions") + ": use a queue with one partition, or with as many as the stream");
+        if (isReplaced
+                && offer != null
+                && target.partitions() != 1
+                && target.partitions() != offer.path("partitions").asInt()) {
+            throw new CliException("queue " + link.into() + " has " + target.partitions()
+                    + " partitions, and the stream has " + offer.path("partitions")
+                    + ": use a queue with one partition, or with as many as the stream");
         }
         JsonNode known = isReplaced ? null : present.get(link.name());
         if (known != null && !Link.of(known).equals(link)) {

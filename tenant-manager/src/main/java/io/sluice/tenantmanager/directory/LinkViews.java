@@ -86,7 +86,8 @@ public record LinkViews(ControlState state) {
                 .orElse(null);
         if (open == null) {
             return link.source() == null
-                    ? "there is no such offer yet: check the name, or ask the owner for the offer. An offer to an" + " earlier tenant of this name must be revoked first"
+                    ? "there is no such offer yet: check the name, or ask the owner for the offer. An offer to an"
+                            + " earlier tenant of this name must be revoked first"
                     : "the offer was revoked, or has ended with its stream: ask the owner for it, or remove the link";
         } else if (!LinkRules.fits(link, open)) {
             return "a new stream of this name is offered: accept the offer to copy that stream";

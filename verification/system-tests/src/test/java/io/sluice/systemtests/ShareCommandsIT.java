@@ -177,6 +177,18 @@ class ShareCommandsIT {
     }
 
     @Test
+    void aNarrowerFilterComesFirstAndALinkStaysIfItsNewTargetIsUnsuitable() throws Exception {
+        share();
+        String narrower = OWNER.replace("stream}", "stream}, {name: more}") + OFFERS.replace("a.*", "a.b");
+        String split = READER.replace("orders}", "orders}, {name: two, partitions: 2}")
+                + LINKS.replace("inbox/orders", "inbox/two");
+
+        assertThat(apply(owner, 0, narrower, "")).containsSubsequence("filter of offer", "queue orders/more");
+        assertThat(apply(reader, 1, split, "--prune")).contains("has 2 partitions", "nothing was changed");
+        assertThat(billing.link().getString("into")).isEqualTo(INBOX);
+    }
+
+    @Test
     void aQueuesAllowanceCoversItsOfferOrLink() throws Exception {
         share();
         String moved = (READER + LINKS).replace("orders}", "other}");

@@ -172,7 +172,8 @@ class SharingRulesIT {
         billing.call("DELETE", "/links/" + shop.name() + "/" + STREAM + "?safe=true", "")
                 .refused(409, "link:");
         billing.call("DELETE", Team.path(INBOX), "").ok();
-        billing.define(INBOX, "").call("PUT", "/links/" + shop.name() + "/" + STREAM + "?safe=true", "{'into':'" + INBOX + "'}")
+        billing.define(INBOX, "")
+                .call("PUT", "/links/" + shop.name() + "/" + STREAM + "?safe=true", "{'into':'" + INBOX + "'}")
                 .refused(409, "position would be lost");
         shop.call("DELETE", offer + "?safe=true&allow=" + offerItem, "").ok();
     }

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 /** Lists and changes the offers and links of a tenant. */
 public record ShareHandlers(ControlState state, ChangeResponder changes, DataShards shards, LinkList running) {
     /** Every other tenant may make offers. One that is not listed can still be accepted. */
-private static final int MAX_RECEIVED = 1_000;
+    private static final int MAX_RECEIVED = 1_000;
 
-public void addTo(Map<String, Consumer<Request>> handlers) {
+    public void addTo(Map<String, Consumer<Request>> handlers) {
         handlers.put("listOffers", this::listOffers);
         handlers.put("putOffer", this::putOffer);
         handlers.put("revokeOffer", this::revokeOffer);
@@ -66,7 +66,7 @@ public void addTo(Map<String, Consumer<Request>> handlers) {
         List<LinkRules.OpenOffer> received = state.shares().all().keySet().stream()
                 .flatMap(ownerId -> LinkRules.open(state, state.tenant(ownerId), readerId))
                 .sorted(Comparator.comparing(LinkRules.OpenOffer::name))
-.limit(MAX_RECEIVED)
+                .limit(MAX_RECEIVED)
                 .toList();
         respond(
                 request,

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service.inuse;
 
 import io.sluice.protocol.KeyFilter;
+import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.rules.ShareRules;
 import io.sluice.tenantmanager.control.shares.Offer;
@@ -18,8 +19,9 @@ import java.util.stream.Stream;
 /** Finds the accepted offers and the links that a change would stop. They count as in use, however idle they are. */
 record ShareUses(Shares shares, TenantRecord tenant) {
     /** @param done its preview, which shows whether an acceptance replaces a link */
-Removal of(ShareCommand command, ControlResult.Done done) {
-boolean removesLink = command instanceof ShareCommand.RemoveLink || command instanceof ShareCommand.PutLink && done.created();
+    Removal of(ShareCommand command, ControlResult.Done done) {
+        boolean removesLink =
+                command instanceof ShareCommand.RemoveLink || command instanceof ShareCommand.PutLink && done.created();
         TenantShares own = shares.of(tenant.id());
         Stream<UseFinding> uses = Stream.empty();
         if (command instanceof ShareCommand.RevokeOffer revoke) {
@@ -33,7 +35,7 @@ boolean removesLink = command instanceof ShareCommand.RemoveLink || command inst
                             && !offer.filter().equals(put.filter()))
                     .flatMap(offer -> ofOffer(offer, "the filter of the " + offer.describe()));
         } else if (removesLink) {
-uses = own.link(linkName(command)).stream()
+            uses = own.link(linkName(command)).stream()
                     .filter(link -> shares.offerOf(link).isPresent())
                     .map(link -> UseFinding.found(
                             ItemNames.of("link", tenant.name(), link.owner(), link.group(), link.queue()),
@@ -45,10 +47,10 @@ uses = own.link(linkName(command)).stream()
     }
 
     private static String linkName(ShareCommand command) {
-return command instanceof ShareCommand.PutLink put ? put.link() : ((ShareCommand.RemoveLink) command).link();
-}
+        return command instanceof ShareCommand.PutLink put ? put.link() : ((ShareCommand.RemoveLink) command).link();
+    }
 
-private Stream<UseFinding> ofOffer(Offer offer, String subject) {
+    private Stream<UseFinding> ofOffer(Offer offer, String subject) {
         String item = ItemNames.of(
                 "offer", tenant.name(), offer.stream().group(), offer.stream().queue(), offer.reader());
         return shares.linkOf(offer).stream()
