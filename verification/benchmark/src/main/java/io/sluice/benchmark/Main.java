@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
             WorkBench.class,
             TransactionBench.class,
             FormsBench.class,
+            SharingBench.class,
             RoundTripBench.class,
             LimitsBench.class,
             IsolationBench.class,
