@@ -73,6 +73,7 @@ final class BesideReaders implements Scenario.Measurement {
         measure(own, "beside replaying readers", seconds, medians);
         double copied = confirmedCount() - own.sender().published() - before;
         medians.add("replayed by all readers", copied * 1e9 / (System.nanoTime() - startNs), Medians::rate);
+        Report.progress("replayed " + Medians.rate(medians.last("replayed by all readers")));
         removeAll();
     }
 
@@ -104,7 +105,8 @@ final class BesideReaders implements Scenario.Measurement {
         medians.add(when + ": delivery p50", own.receiver().latency().getValueAtPercentile(50), Medians::millis);
         medians.add(when + ": delivery p99", own.receiver().latency().getValueAtPercentile(99), Medians::millis);
         medians.add(when + ": node's CPU, of one core", cpuPart, Medians::percent);
-        Report.progress(when + ": delivery p99 " + Medians.millis(medians.last(when + ": delivery p99")));
+        Report.progress(when + ": delivery p50 " + Medians.millis(medians.last(when + ": delivery p50")) + ", p99 "
+                + Medians.millis(medians.last(when + ": delivery p99")));
     }
 
     /** Fails if the owner was refused or throttled, or if its usage exceeds its own traffic. */

@@ -17,10 +17,10 @@ import org.HdrHistogram.Histogram;
 /** A link and a Java client copy the same backlog in turn. Then single messages show the delay that a link adds. */
 record LinkRate(Server server) implements Scenario.Measurement {
     private static final int LOW_RATE = 200;
-    private static final int CHECK_EVERY_MS = 20;
+    private static final int CHECK_EVERY_MS = 10;
     private static final List<Backlog> BACKLOGS = List.of(
-            new Backlog("batched", 500_000, SharingTenant.BATCHED),
-            new Backlog("single", 100_000, SharingTenant.SINGLY));
+            new Backlog("batched", 1_000_000, SharingTenant.BATCHED),
+            new Backlog("single", 200_000, SharingTenant.SINGLY));
     private static final ConsumerOptions LARGE_PREFETCH =
             ConsumerOptions.DEFAULT.withPrefetch(50_000, 16 << 20).withCallbacksOnEventLoop(true);
 

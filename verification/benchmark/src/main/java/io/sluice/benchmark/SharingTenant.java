@@ -50,7 +50,10 @@ record SharingTenant(Server server, String name, String key) {
     }
 
     void accept(SharingTenant owner, String stream, String into) throws IOException {
-        admin("PUT", linkPath(owner, stream), JsonObject.of("into", "bench/" + into).encode());
+        admin(
+                "PUT",
+                linkPath(owner, stream),
+                JsonObject.of("into", "bench/" + into).encode());
     }
 
     void removeLink(SharingTenant owner, String stream) throws IOException {
