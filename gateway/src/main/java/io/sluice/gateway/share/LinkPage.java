@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class LinkPage implements StreamReader.Sink {
     private final @Nullable List<String> filterWords;
     private final Map<Long, Portion> byQueueId = new HashMap<>();
+    private long readBytes;
+    private long readCount;
 
     /** The messages of one partition, of which those before {@link #first} are copied. */
     static final class Portion {
@@ -95,6 +97,16 @@ final class LinkPage implements StreamReader.Sink {
         return byQueueId.get(queueId);
     }
 
+    /** Includes the messages that the filter excludes. */
+    long readBytes() {
+        return readBytes;
+    }
+
+    /** Includes the messages that the filter excludes. */
+    long readCount() {
+        return readCount;
+    }
+
     @Override
     public void expect(int bytes) {
         // The filter decides how many bytes are needed.
@@ -118,6 +130,8 @@ final class LinkPage implements StreamReader.Sink {
         addRange(portion, messages, rangeStart, messages.limit());
         portion.endOffset = offset + count;
         portion.readBytes += messages.limit();
+        readBytes += messages.limit();
+        readCount += count;
         return count;
     }
 

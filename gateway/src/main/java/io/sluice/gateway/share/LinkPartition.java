@@ -110,6 +110,11 @@ final class LinkPartition implements AdapterAppender.Appended {
         return phase == Phase.READABLE;
     }
 
+    /** Returns the offsets of the source that are neither copied nor held. */
+    long unreadCount() {
+        return Math.max(0, endOffset - (held == null ? position : held.offsetAfter(held.count())));
+    }
+
     boolean isCopying() {
         return held != null;
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRunner {
     private final LinkHost host;
+    private final CatchUpTurns turns;
     private final IntSupplier pageBytes;
     private LinkView link;
 
@@ -26,7 +27,8 @@ final class LinkRunner {
     private @Nullable LinkSession session;
     private LinkStatus.@Nullable Progress progress;
 
-    LinkRunner(LinkHost host, LinkView link, IntSupplier pageBytes) {
+    LinkRunner(LinkHost host, CatchUpTurns turns, LinkView link, IntSupplier pageBytes) {
+        this.turns = turns;
         this.host = host;
         this.link = link;
         this.pageBytes = pageBytes;
@@ -54,7 +56,7 @@ final class LinkRunner {
             close();
         }
         if (session == null && course != null) {
-            LinkSession opened = new LinkSession(host, link, course, pageBytes, clocks);
+            LinkSession opened = new LinkSession(host, turns, link, course, pageBytes, clocks);
             session = opened;
             opened.open(reader);
         }

@@ -42,10 +42,11 @@ import org.jspecify.annotations.Nullable;
 final class LinkSession implements ClientLink, AdapterAppender.Listener {
     private static final LinkTraits TRAITS = LinkTraits.of("link", Trait.INTERNAL);
 
-    /** The heap of a partition, and of the link's own records. */
     private static final int PARTITION_HEAP_BYTES = 400;
 
-    private static final int LINK_HEAP_BYTES = 2_500;
+    /** The heap of a link beyond its connection and its poll. {@code ./sluice bench sharing idle} measures the sum. */
+    private static final int LINK_HEAP_BYTES = 6_100;
+
     private static final int IDLE_WAIT_MS = 2_000;
 
     /** How long the partitions of a link wait for each other, so that one read serves them all. */
@@ -58,6 +59,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     final List<LinkPartition> partitions = new ArrayList<>();
 
     private final LinkHost host;
+    private final CatchUpTurns turns;
     private final LinkView.Course course;
     private final IntSupplier pageBytes;
     private final Peer peer;
@@ -66,8 +68,9 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     private @Nullable String endReason;
     private boolean polling;
     private boolean scheduled;
-    private boolean timerSet;
+    private long timerMs = Long.MAX_VALUE;
     private long polledMs;
+    private long nextReadMs = Long.MIN_VALUE;
     private long heldBytes;
     private int nextSender;
 
@@ -77,6 +80,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
      */
     LinkSession(LinkHost host, LinkView link, LinkView.Course course, IntSupplier pageBytes, List<StallClock> clocks) {
         this.host = host;
+        this.turns = turns;
         this.link = link;
         this.course = course;
         this.pageBytes = pageBytes;
@@ -146,7 +150,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         }
         List<LinkPartition> readable =
                 partitions.stream().filter(LinkPartition::isReadable).toList();
-        if (readable.isEmpty() || awaitsOthers()) {
+        if (readable.isEmpty() || delaysPoll()) {
             return;
         }
         polling = true;
@@ -161,13 +165,16 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
                 .onFailure(cause -> end("the source could not be read"));
     }
 
-    private boolean awaitsOthers() {
-        long leftMs = polledMs + SHORT_WAIT_MS - nowMs();
-        boolean waits = leftMs > 0 && partitions.stream().anyMatch(LinkPartition::isCopying);
-        if (waits && !timerSet) {
-            timerSet = true;
-            after(leftMs, () -> {
-                timerSet = false;
+    /** A poll waits for the link's turn, and briefly for the partitions that still copy. */
+    private boolean delaysPoll() {
+        boolean copying = partitions.stream().anyMatch(LinkPartition::isCopying);
+        long dueMs = copying ? Math.max(nextReadMs, polledMs + SHORT_WAIT_MS) : nextReadMs;
+        long nowMs = nowMs();
+        boolean waits = dueMs > nowMs;
+        if (waits && dueMs < timerMs) {
+            timerMs = dueMs;
+            after(dueMs - nowMs, () -> {
+                timerMs = timerMs == dueMs ? Long.MAX_VALUE : timerMs;
                 poll();
             });
         }
@@ -177,8 +184,13 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     private void polled(List<LinkPartition> readers, StreamReader.Polled polled) {
         polling = false;
         polledMs = nowMs();
+        LinkPage page = (LinkPage) polled.filled();
         for (int i = 0; i < readers.size(); i++) {
-            readers.get(i).polled(polled.places().get(i), (LinkPage) polled.filled());
+            readers.get(i).polled(polled.places().get(i), page);
+        }
+        if (page != null
+                && readers.stream().mapToLong(LinkPartition::unreadCount).sum() >= page.readCount()) {
+            nextReadMs = turns.nextReadMs(polledMs, page.readBytes());
         }
         proceedSoon();
     }

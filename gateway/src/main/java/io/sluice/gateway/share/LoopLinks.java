@@ -29,6 +29,7 @@ public final class LoopLinks {
     private final LinkHost host;
     private final LinkBoard board;
     private final LongPredicate isOwnTenant;
+    private final CatchUpTurns turns;
 
     /** By tenant id and link id. */
     private final Map<Long, Map<Long, LinkRunner>> runners = new HashMap<>();
@@ -41,6 +42,7 @@ public final class LoopLinks {
         this.host = host;
         this.board = board;
         this.isOwnTenant = isOwnTenant;
+        this.turns = new CatchUpTurns(() -> host.router().contention().level());
         host.loop().timers().after(UPDATE_EVERY_MS, this::updateAll);
     }
 
@@ -70,6 +72,7 @@ public final class LoopLinks {
     /** Follows a change of a tenant at once. */
     public void changed(long tenantId) {
         if (isOwnTenant.test(tenantId)) {
+            ledShards = board.ledShards();
             update(tenantId);
         }
     }
@@ -86,7 +89,8 @@ public final class LoopLinks {
         for (LinkView link : links) {
             if (reader != null && ledShards.contains(link.shard())) {
                 LinkRunner known = ended.remove(link.id());
-                LinkRunner runner = known == null ? new LinkRunner(host, link, () -> pageBytes(tenantId)) : known;
+                LinkRunner runner =
+                        known == null ? new LinkRunner(host, turns, link, () -> pageBytes(tenantId)) : known;
                 running.put(link.id(), runner);
                 LinkStatus status = runner.update(reader.name(), link);
                 board.put(link.id(), status);
