@@ -78,7 +78,13 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
      * @param pageBytes returns how much the link may read at once
      * @param clocks one for each partition of the source
      */
-    LinkSession(LinkHost host, LinkView link, LinkView.Course course, IntSupplier pageBytes, List<StallClock> clocks) {
+    LinkSession(
+            LinkHost host,
+            CatchUpTurns turns,
+            LinkView link,
+            LinkView.Course course,
+            IntSupplier pageBytes,
+            List<StallClock> clocks) {
         this.host = host;
         this.turns = turns;
         this.link = link;
