@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -33,7 +32,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -45,22 +43,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** A mirror between two real nodes, with the default plan at both. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
-final class MirrorIT {
+final class MirrorIT extends MirrorLossCases {
     @RegisterExtension
     static final SluiceExtension FIRST = SluiceExtension.nodes(1, "--kafka-port=0", "--log-shards", "2");
 
     @RegisterExtension
     static final SluiceExtension SECOND = SluiceExtension.nodes(1, "--kafka-port=0", "--log-shards", "2");
 
-    private static final AtomicInteger TENANTS = new AtomicInteger();
-    private static final String ORDERS = "streams: orders";
     private static final int LATE = Order.DEFAULT + 1;
-
-    @TempDir
-    private Path directory;
-
-    private MirrorSite first;
-    private MirrorSite second;
 
     /** Compaction spares messages for 10 s, in which the other tests run. */
     @BeforeAll
@@ -85,35 +75,8 @@ final class MirrorIT {
         }
     }
 
-    @BeforeEach
-    void createTenants() throws Exception {
-        String tenant = "t" + TENANTS.incrementAndGet();
-        first = MirrorSite.create(FIRST.cluster(), tenant, directory);
-        second = MirrorSite.create(SECOND.cluster(), tenant, directory);
-        first.stream("orders", "");
-    }
-
-    /** Waits for the stream to stop, and returns the setting that it asks for. */
-    private static String awaitStop(ConnectorSet mirror, String cause) throws Exception {
-        ConnectorStatus status = mirror.statuses().get(0);
-        eventually(() -> assertThat(status.summary()).contains("m: failing", "is stopped: ", cause));
-        return status.summary().replaceFirst(".*`(accept: .*?)`.*", ", $1");
-    }
-
-    private static String stop(MirrorSite source, MirrorSite target, String settings, String cause) throws Exception {
-        try (ConnectorSet mirror = target.mirror(source, settings)) {
-            return awaitStop(mirror, cause);
-        }
-    }
-
-    private void copy(String settings, String... expected) throws Exception {
-        try (ConnectorSet unused = second.mirror(first, settings)) {
-            second.awaitBodies("orders", expected);
-        }
-    }
-
-    private static String metrics(ConnectorSet mirror) {
-        return new StatusPages(mirror.statuses()).metrics();
+    MirrorIT() {
+        super(FIRST, SECOND);
     }
 
     private static List<Message> numbered(int from, int to) {
@@ -148,6 +111,7 @@ final class MirrorIT {
         first.stream("audit-secret", "");
         try (ConnectorSet mirror = second.mirror(first, "streams: ['audit-*', 'pos*'], exclude: '*secret'")) {
             awaitStatus(mirror, "m: active");
+            assertThat(mirror.statuses().get(0).summary()).contains("no stream at the source matches");
             first.stream("audit-1", ", \"partitions\": 3, \"orderByKey\": true, \"maxAgeMs\": 900000");
             first.publish("audit-1", numbered(0, 100));
             assertEqualPartitions("audit-1", 100);
@@ -159,8 +123,9 @@ final class MirrorIT {
                             "lag_seconds{connector=\"m\"} 0",
                             "stream_lag_messages{connector=\"m\",stream=\"shop/audit-1\"} 0"));
             long commits = second.queue("positions").path("in").asLong();
-            // Five checks of both ends.
-            Thread.sleep(500);
+            assertThat(mirror.statuses().get(0).warningCount()).isZero();
+            // Three checks of both ends.
+            Thread.sleep(300);
             assertThat(second.queue("positions").path("in").asLong())
                     .isPositive()
                     .isEqualTo(commits);
@@ -276,55 +241,6 @@ final class MirrorIT {
     }
 
     @Test
-    void stopsAtEachLossUntilThatLossIsAccepted() throws Exception {
-        first.stream("orders", ", \"maxMessages\": 2");
-        second.stream("orders", "");
-        first.stream("other", "");
-        first.publish("orders", "a");
-        copy(ORDERS, "a");
-        first.publish("orders", "b", "c", "d");
-        String accept;
-        try (ConnectorSet mirror = second.mirror(first, "streams: '*'")) {
-            accept = awaitStop(mirror, "passed the mirror: partition 0 lost the offsets 2 to 2");
-            assertThat(metrics(mirror))
-                    .contains(
-                            "stopped{connector=\"m\",stream=\"shop/orders\"} 1",
-                            "lag_messages{connector=\"m\",stream=\"shop/orders\"} 3");
-            first.publish("other", "x");
-            second.awaitBodies("other", "x");
-        }
-        try (ConnectorSet mirror = second.mirror(first, ORDERS + accept)) {
-            second.awaitBodies("orders", "a", "c", "d");
-            // While it runs, and without a later message that would show the gap.
-            first.stream("orders", ", \"paused\": true");
-            first.publish("orders", "e");
-            first.admin("POST", "/groups/shop/queues/orders/purge", "");
-            assertThat(awaitStop(mirror, "lost the offsets 5 to 5")).isNotEqualTo(accept);
-        }
-    }
-
-    @Test
-    void stopsIfTheSourceWasRestoredAndHasGrownAgainOrWasRecreated() throws Exception {
-        first.publish("orders", "a");
-        first.backUp();
-        first.publish("orders", "b", "c");
-        copy(ORDERS, "a", "b", "c");
-        first.restore();
-        // Even with the same content at the position.
-        first.publish("orders", "x", "c", "y");
-        String accept = stop(first, second, ORDERS, "the source was restored or recreated");
-        try (ConnectorSet mirror = second.mirror(first, ORDERS + accept)) {
-            second.awaitBodies("orders", "a", "b", "c", "x", "c", "y");
-            first.sluice("queue", "delete", "acme", "shop/orders", "--yes");
-            first.stream("orders", "");
-            first.publish("orders", "new");
-            awaitStop(mirror, "the source was restored or recreated");
-            second.sluice("queue", "delete", "acme", "shop/orders", "--yes");
-            second.awaitBodies("orders", "new");
-        }
-    }
-
-    @Test
     void aRestoredTargetGetsTheMissingMessagesAgain() throws Exception {
         first.publish("orders", "a");
         try (ConnectorSet unused = second.mirror(first, ORDERS)) {
@@ -403,6 +319,7 @@ final class MirrorIT {
         String accept = stop(first, second, ORDERS, "the message at offset 3 of partition 0 is too large");
         try (ConnectorSet mirror = second.mirror(first, ORDERS + accept)) {
             second.awaitBodies("orders", "a", fitting, "b");
+            assertThat(compare(ORDERS)).endsWith("caught up");
             second.sluice("limits", "set", "acme", "storageBytes=1000");
             eventually(() -> {
                 first.publish("orders", "c");

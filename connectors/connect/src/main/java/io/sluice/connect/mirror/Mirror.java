@@ -23,9 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The connector {@code mirror}: copies streams of one queue group from another cluster. Safe for any thread. */
 public final class Mirror implements Connector {
+    private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
+
     /** Each takes a consumer, of which a connection has 1,000 by default. */
     private static final int MAX_PARTITIONS = 900;
 
@@ -36,6 +40,7 @@ public final class Mirror implements Connector {
     private final ClusterAddress target;
     private final SiteApi sourceApi;
     private final SiteApi targetApi;
+    private final KnownStreams known;
 
     public Mirror(String name, YamlSection section, ClusterAddress target) {
         this.name = name;
@@ -43,6 +48,7 @@ public final class Mirror implements Connector {
         this.target = target;
         this.sourceApi = new SiteApi("source", settings.source(), settings.group());
         this.targetApi = new SiteApi("target", target, settings.targetGroup());
+        this.known = new KnownStreams(sourceApi);
     }
 
     @Override
@@ -65,6 +71,10 @@ public final class Mirror implements Connector {
 
     SiteApi targetApi() {
         return targetApi;
+    }
+
+    KnownStreams known() {
+        return known;
     }
 
     /** Returns the number of partitions of each stream to copy. A stream that is named counts even if it is missing. */
@@ -94,7 +104,11 @@ public final class Mirror implements Connector {
     @Override
     public void check(SluiceClient client, List<Connector> together) {
         try (SluiceClient source = connectToSource(ClientListener.NONE)) {
-            for (String stream : wantedStreams().keySet()) {
+            Map<String, Integer> streams = wantedStreams();
+            if (streams.isEmpty()) {
+                LOG.warn("{}: {}", name, KnownStreams.NO_MATCH);
+            }
+            for (String stream : streams.keySet()) {
                 try {
                     StreamInfo info = new SourceStream(source, sourceApi, stream).describe();
                     SourceStream.call(() -> source.consumer(
@@ -152,10 +166,15 @@ public final class Mirror implements Connector {
         boolean complete = true;
         try (SluiceClient source = connectToSource(ClientListener.NONE);
                 SluiceClient copy = SluiceClient.connect(target.options().build())) {
-            for (String stream : wantedStreams().keySet()) {
+            Map<String, Integer> streams = wantedStreams();
+            if (streams.isEmpty()) {
+                out.accept(name + ": " + KnownStreams.NO_MATCH);
+                return false;
+            }
+            for (String stream : streams.keySet()) {
                 String difference = new StreamComparison(
-                                new SourceStream(source, sourceApi, stream), new TargetStream(targetApi, stream), copy)
-                        .difference();
+                                new SourceStream(source, sourceApi, stream), new TargetStream(targetApi, stream))
+                        .difference(() -> StreamWriter.peek(copy, this, stream));
                 out.accept(name + ": " + sourceApi.address(stream) + ": "
                         + (difference == null ? "caught up" : difference));
                 complete &= difference == null;

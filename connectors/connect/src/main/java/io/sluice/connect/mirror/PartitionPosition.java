@@ -16,17 +16,19 @@ import java.util.zip.CRC32C;
  * @param timeMs when the source stored that message
  * @param checksum of its key and body, or {@link #UNKNOWN}
  * @param writtenCount the messages that the mirror has published to the target's partition
+ * @param beginBy The copy may begin, or resume after an accepted loss, at any offset up to this one, since retention
+ *     goes on meanwhile. It is the source's end at that decision, and 0 once a message is copied.
  */
-record PartitionPosition(long next, long offset, long timeMs, long checksum, long writtenCount) {
+record PartitionPosition(long next, long offset, long timeMs, long checksum, long writtenCount, long beginBy) {
     static final long UNKNOWN = -1;
 
     static PartitionPosition start(long next) {
-        return new PartitionPosition(next, 0, 0, UNKNOWN, 0);
+        return new PartitionPosition(next, 0, 0, UNKNOWN, 0, 0);
     }
 
     static PartitionPosition parse(String text) {
         long[] words = Stream.of(text.split(" ")).mapToLong(Long::parseLong).toArray();
-        return new PartitionPosition(words[0], words[1], words[2], words[3], words[4]);
+        return new PartitionPosition(words[0], words[1], words[2], words[3], words[4], words.length > 5 ? words[5] : 0);
     }
 
     static long checksum(Delivery delivery) {
@@ -39,17 +41,33 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
     /** @param addedCount the messages that were published up to and including this one */
     PartitionPosition after(Delivery last, int addedCount) {
         return new PartitionPosition(
-                last.offset() + 1, last.offset(), last.timestampMs(), checksum(last), writtenCount + addedCount);
+                last.offset() + 1, last.offset(), last.timestampMs(), checksum(last), writtenCount + addedCount, 0);
     }
 
     /** Passes over offsets that have no message. */
     PartitionPosition skipTo(long later) {
-        return new PartitionPosition(later, offset, timeMs, checksum, writtenCount);
+        return new PartitionPosition(later, offset, timeMs, checksum, writtenCount, beginBy);
+    }
+
+    /** Continues with the oldest message that the source has when the mirror reads it. */
+    PartitionPosition fromOldest(StreamInfo.Range range) {
+        return new PartitionPosition(
+                range.first(), offset, timeMs, checksum, writtenCount, range.first() < range.next() ? range.next() : 0);
+    }
+
+    /** Returns the first offset that the copy still needs. */
+    long neededFrom(StreamInfo.Range range) {
+        return Math.max(next, Math.min(beginBy, range.first()));
+    }
+
+    /** Whether retention or a purge has removed offsets that the copy needs. */
+    boolean isPassedBy(StreamInfo.Range range) {
+        return range.first() > neededFrom(range);
     }
 
     /** Continues in another history of the source, whose earlier messages are not newer than the last copied one. */
     PartitionPosition restartAt(long other) {
-        return new PartitionPosition(other, other - 1, timeMs, UNKNOWN, writtenCount);
+        return new PartitionPosition(other, other - 1, timeMs, UNKNOWN, writtenCount, 0);
     }
 
     /** Whether the message, which the source has at {@code offset}, is the one that was copied. */
@@ -61,6 +79,7 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
 
     @Override
     public String toString() {
-        return next + " " + offset + " " + timeMs + " " + checksum + " " + writtenCount;
+        return next + " " + offset + " " + timeMs + " " + checksum + " " + writtenCount
+                + (beginBy == 0 ? "" : " " + beginBy);
     }
 }

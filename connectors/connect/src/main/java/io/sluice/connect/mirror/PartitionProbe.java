@@ -10,6 +10,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.StartPosition;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads single messages of one partition, through subscriptions that end at once.
@@ -30,18 +31,20 @@ record PartitionProbe(SluiceClient client, String address) {
 
     /** Returns the first message from that position on. The caller knows that there is one. */
     Delivery first(StartPosition from) {
+        Delivery first = first(ConsumerOptions.DEFAULT.withStart(from), WAIT_MS);
+        if (first == null) {
+            throw new SluiceException(ErrorCode.UNAVAILABLE, address + " does not deliver: resume it if it is paused");
+        }
+        return first;
+    }
+
+    /** Returns the first message that such a consumer gets within that time, or null. */
+    @Nullable
+    Delivery first(ConsumerOptions selection, long waitMs) {
         BlockingQueue<Delivery> arrivals = new ArrayBlockingQueue<>(1);
-        ConsumerOptions options = ConsumerOptions.DEFAULT
-                .withPrefetch(1, 0)
-                .withCallbacksOnEventLoop(true)
-                .withStart(from);
+        ConsumerOptions options = selection.withPrefetch(1, 0).withCallbacksOnEventLoop(true);
         try (Consumer unused = client.consumer(address, options, arrivals::offer)) {
-            Delivery first = client.pollUnlessHeld(arrivals, WAIT_MS);
-            if (first == null) {
-                throw new SluiceException(
-                        ErrorCode.UNAVAILABLE, address + " does not deliver: resume it if it is paused");
-            }
-            return first;
+            return client.pollUnlessHeld(arrivals, waitMs);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SluiceException(ErrorCode.UNAVAILABLE, "interrupted");

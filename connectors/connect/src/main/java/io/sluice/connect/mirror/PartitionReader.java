@@ -35,7 +35,7 @@ final class PartitionReader implements AutoCloseable {
 
     private boolean outOfOrder;
 
-    private record Held(DeliveryBatch batch, long timeMs, long lastOffset, long bytes) {}
+    private record Held(DeliveryBatch batch, long lastOffset, long bytes) {}
 
     /** @param arrivals gets a permit whenever the reader has changed */
     PartitionReader(PartitionProbe partition, long from, ReadBudget budget, Semaphore arrivals) {
@@ -50,18 +50,16 @@ final class PartitionReader implements AutoCloseable {
 
     private synchronized void add(DeliveryBatch batch) {
         long bytes = 0;
-        long timeMs = 0;
         for (Delivery delivery : batch) {
             // The client subscribes again by itself, and leaves out damaged messages.
             outOfOrder |= delivery.tag() != lastTag + 1 || delivery.offset() <= lastOffset;
             lastTag = delivery.tag();
             lastOffset = delivery.offset();
-            timeMs = delivery.timestampMs();
             bytes += delivery.sizeBytes();
         }
         full = full || outOfOrder || !budget.tryTake(bytes);
         if (!full) {
-            held.add(new Held(batch, timeMs, lastOffset, bytes));
+            held.add(new Held(batch, lastOffset, bytes));
         }
         arrivals.release();
     }
@@ -89,12 +87,6 @@ final class PartitionReader implements AutoCloseable {
             }
         }
         return found;
-    }
-
-    /** Returns when the oldest message that it holds was published, or {@link Long#MAX_VALUE}. */
-    long oldestMs() {
-        Held oldest = held.peek();
-        return oldest == null ? Long.MAX_VALUE : oldest.timeMs();
     }
 
     boolean isEmpty() {

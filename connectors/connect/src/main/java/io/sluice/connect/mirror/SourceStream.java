@@ -5,15 +5,19 @@ import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
 import io.sluice.connect.settings.ConnectorProblem;
 import io.sluice.protocol.StartPosition;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A stream at the source. It finds out whether the stream still continues a position. */
 record SourceStream(SluiceClient client, SiteApi api, String name) {
+    private static final int MAX_NAMED_PARTITIONS = 5;
+
     /**
      * Why a position cannot continue.
      *
-     * @param cause the reason for the first partition that has one
+     * @param cause covers all partitions that the remedy changes
      * @param remedy the position from which the copy continues if a person accepts that
      */
     record Break(String cause, StreamPosition remedy) {}
@@ -54,26 +58,40 @@ record SourceStream(SluiceClient client, SiteApi api, String name) {
     @Nullable
     Break findBreak(StreamPosition position, StreamInfo info) {
         StreamPosition remedy = position;
-        String cause = "";
+        List<String> restored = new ArrayList<>();
+        List<String> passed = new ArrayList<>();
+        long lostCount = 0;
         for (int partition = 0; partition < position.count(); partition++) {
             PartitionPosition at = position.of(partition);
             StreamInfo.Range range = info.range(partition);
             PartitionProbe probe = probe(partition);
             if (range.next() < at.next() || call(() -> hasOtherHistory(probe, at, range))) {
                 remedy = remedy.with(partition, at.restartAt(call(() -> firstNewer(probe, at, range))));
-                cause = !cause.isEmpty()
-                        ? cause
-                        : "the source was restored or recreated: partition " + partition
-                                + " no longer has the messages that were copied up to offset " + (at.next() - 1);
-            } else if (range.first() > at.next()) {
-                remedy = remedy.with(partition, at.skipTo(range.first()));
-                cause = !cause.isEmpty()
-                        ? cause
-                        : "retention or a purge at the source has passed the mirror: partition " + partition
-                                + " lost the offsets " + at.next() + " to " + (range.first() - 1);
+                restored.add("partition " + partition + " no longer has the messages that were copied up to offset "
+                        + (at.next() - 1));
+            } else if (at.isPassedBy(range)) {
+                remedy = remedy.with(partition, at.fromOldest(range));
+                passed.add("partition " + partition + " lost the offsets " + at.next() + " to " + (range.first() - 1));
+                lostCount += range.first() - at.next();
             }
         }
-        return cause.isEmpty() ? null : new Break(cause, remedy);
+        List<String> causes = new ArrayList<>();
+        if (!restored.isEmpty()) {
+            causes.add("the source was restored or recreated: " + list(restored, ""));
+        }
+        if (!passed.isEmpty()) {
+            causes.add("retention or a purge at the source has passed the mirror: "
+                    + list(passed, " and " + lostCount + " offsets"));
+        }
+        return causes.isEmpty() ? null : new Break(String.join(". Also, ", causes), remedy);
+    }
+
+    private static String list(List<String> partitions, String furtherTotal) {
+        String named = String.join(", ", partitions.subList(0, Math.min(MAX_NAMED_PARTITIONS, partitions.size())));
+        return partitions.size() == 1
+                ? named
+                : named + (partitions.size() > MAX_NAMED_PARTITIONS ? ", and more" : "") + " (" + partitions.size()
+                        + " partitions" + furtherTotal + " in all)";
     }
 
     /** Checks the invariants of the position. */
@@ -114,8 +132,8 @@ record SourceStream(SluiceClient client, SiteApi api, String name) {
 
     /** Returns whether only aborted records lie from the position to the stable end. */
     boolean hasOnlyAborted(int partition, StreamPosition position, StreamInfo.Range range) {
-        long next = position.of(partition).next();
-        return call(() -> probe(partition).lastReadable(range)) < next
-                && describe(position).range(partition).first() <= next;
+        PartitionPosition at = position.of(partition);
+        return call(() -> probe(partition).lastReadable(range)) < at.next()
+                && !at.isPassedBy(describe(position).range(partition));
     }
 }

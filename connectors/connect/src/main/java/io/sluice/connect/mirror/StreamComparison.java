@@ -1,49 +1,50 @@
 package io.sluice.connect.mirror;
 
-import io.sluice.client.Delivery;
-import io.sluice.client.SluiceClient;
-import io.sluice.protocol.StartPosition;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the last messages of a stream and of its copy. It does not rely on the position, so it also notices messages
- * that are still on their way to another shard of the target.
- *
- * @param copy a client of the target
+ * Compares both ends of a stream with its position. The source must end with the message that the position names. The
+ * target must have as many messages as it counts, so none is still on its way to another shard.
  */
-record StreamComparison(SourceStream source, TargetStream target, SluiceClient copy) {
-    /** Returns the first difference, or null. */
+record StreamComparison(SourceStream source, TargetStream target) {
+    /** Returns the first difference, or null. @param stored reads the position */
     @Nullable
-    String difference() {
-        StreamInfo original = source.describe();
-        StreamInfo copied = target.describe(original);
-        if (copied == null || copied.partitions().size() < original.partitions().size()) {
-            return "the target lacks the stream, or some of its partitions";
+    String difference(Supplier<@Nullable StreamPosition> stored) {
+        if (target.describe(source.describe()) == null) {
+            return "the target lacks the stream";
         }
-        for (int partition = 0; partition < original.partitions().size(); partition++) {
+        StreamPosition position = stored.get();
+        if (position == null) {
+            return "the mirror has no position for the stream";
+        }
+        // After the position, so that a running mirror is not ahead of what the source shows.
+        StreamInfo original = source.describe(position);
+        StreamInfo copied = target.describe(original);
+        int count = original.partitions().size();
+        if (copied == null || copied.partitions().size() < count || position.count() < count) {
+            return "the target lacks some of the stream's partitions";
+        }
+        SourceStream.Break found = source.findBreak(position, original);
+        if (found != null) {
+            return found.cause();
+        }
+        for (int partition = 0; partition < count; partition++) {
             StreamInfo.Range range = original.range(partition);
+            PartitionPosition at = position.of(partition);
             if (range.stable() < range.next()) {
                 return "partition " + partition + " has an open Kafka transaction";
             }
-            Delivery last = last(source.probe(partition), range);
-            PartitionProbe probe = new PartitionProbe(copy, target.api().address(target.name(), partition));
-            if (last != null && !isCopy(last(probe, copied.range(partition)), last)) {
-                return "the copy of partition " + partition + " does not end with the source's offset " + last.offset();
+            long last = source.probe(partition).lastReadable(range);
+            if (last >= at.next()) {
+                return "the copy of partition " + partition + " does not end with the source's offset " + last;
+            }
+            long arrivedCount = copied.range(partition).next() - 1;
+            if (arrivedCount != at.writtenCount()) {
+                return "the copy of partition " + partition + " has received " + arrivedCount
+                        + " messages, but the position counts " + at.writtenCount();
             }
         }
         return null;
-    }
-
-    private static @Nullable Delivery last(PartitionProbe probe, StreamInfo.Range range) {
-        long offset = probe.lastReadable(range);
-        return offset == 0 ? null : probe.first(StartPosition.offset(offset));
-    }
-
-    private static boolean isCopy(@Nullable Delivery copied, Delivery original) {
-        // A message that had no room for the mirror's headers has only its own.
-        return copied != null
-                && PartitionPosition.checksum(copied) == PartitionPosition.checksum(original)
-                && (Long.toString(original.offset()).equals(copied.headers().get(StreamWriter.OFFSET_HEADER))
-                        || copied.headers().equals(original.headers()));
     }
 }

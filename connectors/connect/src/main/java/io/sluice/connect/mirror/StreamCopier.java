@@ -30,12 +30,15 @@ final class StreamCopier {
     private final StreamWriter writer;
     private final List<PartitionReader> readers = new ArrayList<>();
     private final Semaphore arrivals = new Semaphore(0);
+    private final PartitionLags lags;
     private StreamPosition position;
+    private HeadStart headStart;
 
     /** The source and the position at the last look. */
     private StreamInfo seen;
 
     private StreamPosition seenPosition;
+    private long seenMs = System.currentTimeMillis();
 
     /** The source when it first had more partitions than the position; null while it has none more. */
     private @Nullable StreamInfo grown;
@@ -54,6 +57,8 @@ final class StreamCopier {
         this.position = begin(run, source, target, writer);
         this.seenPosition = position;
         this.seen = source.describe(position);
+        this.headStart = new HeadStart(seen, seen);
+        this.lags = new PartitionLags(task.behindSinceMs());
     }
 
     private static StreamPosition begin(MirrorRun run, SourceStream source, TargetStream target, StreamWriter writer)
@@ -82,6 +87,7 @@ final class StreamCopier {
     void copy() throws InterruptedException {
         task.report(position.lagCount(seen), Long.MAX_VALUE, false);
         requireContinuity();
+        headStart = HeadStart.measure(source, position, seen);
         try {
             openReaders();
             long lookAtNs = System.nanoTime();
@@ -140,7 +146,7 @@ final class StreamCopier {
 
     private PartitionReader open(int partition) {
         return new PartitionReader(
-                source.probe(partition), position.of(partition).next(), run.budget(), arrivals);
+                source.probe(partition), headStart.offset(partition, position.of(partition)), run.budget(), arrivals);
     }
 
     /** Replaces at most one, so that they do not exceed the budget together again. Returns whether any was spent. */
@@ -160,8 +166,7 @@ final class StreamCopier {
 
     private void report() {
         long lagCount = position.lagCount(seen);
-        long oldestMs =
-                readers.stream().mapToLong(PartitionReader::oldestMs).min().orElseThrow();
+        long oldestMs = lags.update(position, seen, seenMs, readers);
         boolean atTheEnd = lagCount == 0 && oldestMs == Long.MAX_VALUE;
         caughtUpMs = atTheEnd ? System.currentTimeMillis() : caughtUpMs;
         task.report(lagCount, oldestMs, hasCopied || atTheEnd || task.state().phase() == Phase.STARTING);
@@ -170,15 +175,17 @@ final class StreamCopier {
     /** Finds what no delivery shows: lost or aborted messages at the end, further partitions, and a changed target. */
     private void look() throws InterruptedException {
         StreamInfo before = seen;
+        seenMs = System.currentTimeMillis();
         seen = source.describe(position);
-        target.require(seen, seenPosition, position);
+        StreamInfo copy = target.require(seen, seenPosition, position);
+        run.mirror().known().noteRetention(run.status(), target.name(), copy.tighterOption(seen));
         for (int partition = 0; partition < position.count(); partition++) {
             PartitionPosition at = position.of(partition);
             StreamInfo.Range range = seen.range(partition);
             boolean isQuiet = partition < seenPosition.count()
                     && at.equals(seenPosition.of(partition))
                     && readers.get(partition).isEmpty();
-            if (range.next() < at.next() || (isQuiet && range.first() > at.next())) {
+            if (range.next() < at.next() || (isQuiet && at.isPassedBy(range))) {
                 throw changed();
             } else if (isQuiet
                     && before.range(partition).stable() > at.next()
@@ -204,8 +211,8 @@ final class StreamCopier {
         }
         grown = ends;
         if (IntStream.range(0, position.count())
-                .allMatch(
-                        index -> position.of(index).next() >= ends.range(index).next())) {
+                .allMatch(index -> position.of(index).neededFrom(seen.range(index))
+                        >= ends.range(index).next())) {
             target.require(seen, position, position);
             target.grow(seen, ends.partitions().size());
             store(position.grownTo(ends.partitions().size()));
@@ -296,7 +303,8 @@ final class StreamCopier {
         StreamInfo now = null;
         List<StreamWriter.Part> kept = new ArrayList<>();
         for (StreamWriter.Part part : parts) {
-            long next = position.of(part.partition()).next();
+            PartitionPosition at = position.of(part.partition());
+            long next = Math.max(at.next(), at.beginBy());
             for (int index = 0; index < part.messages().size(); index++) {
                 long offset = part.messages().get(index).offset();
                 if (offset > next) {

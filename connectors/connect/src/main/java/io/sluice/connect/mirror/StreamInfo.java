@@ -5,6 +5,7 @@ import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The definition of a stream and the offsets of its partitions, as the admin API has just shown them. */
 record StreamInfo(JsonNode definition, List<Range> partitions) {
@@ -37,5 +38,31 @@ record StreamInfo(JsonNode definition, List<Range> partitions) {
 
     Range range(int partition) {
         return partitions.get(partition);
+    }
+
+    /** Returns the option by which this copy keeps fewer messages than its source, or null. */
+    @Nullable
+    String tighterOption(StreamInfo source) {
+        for (String option : List.of("maxMessages", "maxBytes", "maxAgeMs")) {
+            if (limit(option) < source.limit(option)) {
+                return option;
+            }
+        }
+        // The mirror's headers take room too, which matters once the copy is full.
+        if (limit("maxBytes") != Long.MAX_VALUE
+                && limit("maxBytes") == source.limit("maxBytes")
+                && partitions.stream().anyMatch(range -> range.first() > 1)) {
+            return "maxBytes";
+        }
+        return null;
+    }
+
+    /** Includes the effect of a policy. */
+    private long limit(String option) {
+        long value = definition
+                .path("policyOptions")
+                .path(option)
+                .asLong(definition.path(option).asLong());
+        return value == 0 ? Long.MAX_VALUE : value;
     }
 }

@@ -22,7 +22,7 @@ record StreamPosition(long startedMs, List<PartitionPosition> partitions) {
         return new StreamPosition(
                 System.currentTimeMillis(),
                 source.partitions().stream()
-                        .map(range -> PartitionPosition.start(range.first()))
+                        .map(range -> PartitionPosition.start(1).fromOldest(range))
                         .toList());
     }
 
@@ -60,11 +60,13 @@ record StreamPosition(long startedMs, List<PartitionPosition> partitions) {
     /** Returns how many readable or aborted offsets of the source are not copied. */
     long lagCount(StreamInfo source) {
         return IntStream.range(0, source.partitions().size())
-                .mapToLong(index -> Math.max(
-                        0,
-                        source.range(index).stable()
-                                - (index < count() ? of(index).next() : 1)))
+                .mapToLong(partition -> lagCount(source, partition))
                 .sum();
+    }
+
+    long lagCount(StreamInfo source, int partition) {
+        StreamInfo.Range range = source.range(partition);
+        return Math.max(0, range.stable() - (partition < count() ? of(partition).neededFrom(range) : 1));
     }
 
     /** Returns a short text that differs for each position, so that a person's consent applies only once. */

@@ -17,13 +17,15 @@ final class StreamTask {
     private final MirrorRun run;
     private final String name;
     private final Thread thread;
-    private volatile StreamState state = new StreamState(Phase.STARTING, "", 0, 0);
+    private volatile StreamState state;
     private volatile boolean stopped;
 
     /** The partition whose next message the target has refused; -1 if there is none. Only the thread uses it. */
     private int refusedPartition = -1;
 
-    StreamTask(MirrorRun run, String name) {
+    /** @param behindSinceMs the lag that holds until the stream works */
+    StreamTask(MirrorRun run, String name, long behindSinceMs) {
+        this.state = new StreamState(Phase.STARTING, "", 0, behindSinceMs);
         this.run = run;
         this.name = name;
         this.thread = new Thread(this::loop, "mirror-" + run.mirror().name() + "-" + name);
@@ -44,6 +46,12 @@ final class StreamTask {
 
     StreamState state() {
         return state;
+    }
+
+    /** Returns the present time if the stream is not behind. */
+    long behindSinceMs() {
+        long sinceMs = state.behindSinceMs();
+        return sinceMs == 0 ? System.currentTimeMillis() : sinceMs;
     }
 
     private void loop() {
@@ -80,27 +88,21 @@ final class StreamTask {
                     run.mirror().sourceApi().address(name),
                     reason);
         }
-        long sinceMs = before.behindSinceMs() == 0 ? System.currentTimeMillis() : before.behindSinceMs();
-        state = new StreamState(phase, reason, before.lagCount(), sinceMs);
+        state = new StreamState(phase, reason, before.lagCount(), behindSinceMs());
         run.status().countFailure();
     }
 
     /**
      * Notes the lag.
      *
-     * @param oldestMs when the oldest message that the copier holds was published, or {@link Long#MAX_VALUE}
-     * @param works whether an earlier failure has passed
+     * @param oldestMs the time from which messages are not copied, or {@link Long#MAX_VALUE}
+     * @param works whether an earlier failure has passed. Until then, the lag in seconds never falls.
      */
     void report(long lagCount, long oldestMs, boolean works) {
         StreamState before = state;
-        long sinceMs = oldestMs;
-        if (oldestMs == Long.MAX_VALUE) {
-            long knownMs = before.behindSinceMs() == 0 ? System.currentTimeMillis() : before.behindSinceMs();
-            sinceMs = lagCount == 0 && works ? 0 : knownMs;
-        }
         state = works
-                ? new StreamState(Phase.ACTIVE, "", lagCount, sinceMs)
-                : new StreamState(before.phase(), before.reason(), lagCount, sinceMs);
+                ? new StreamState(Phase.ACTIVE, "", lagCount, oldestMs == Long.MAX_VALUE ? 0 : oldestMs)
+                : new StreamState(before.phase(), before.reason(), lagCount, Math.min(oldestMs, behindSinceMs()));
     }
 
     /** The next attempt begins with that partition, so that the stream does not seem to work in between. */

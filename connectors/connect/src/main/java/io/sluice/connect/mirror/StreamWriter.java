@@ -1,6 +1,7 @@
 package io.sluice.connect.mirror;
 
 import io.sluice.client.Checkpoint;
+import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
@@ -21,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Commits the messages and the position of one stream at the target. <em>Confined to:</em> the copier's thread.
  */
 final class StreamWriter implements AutoCloseable {
-    static final String OFFSET_HEADER = "sluice-source-offset";
+    private static final String OFFSET_HEADER = "sluice-source-offset";
     private static final String TIME_HEADER = "sluice-source-time";
     private static final long THROTTLED_PAUSE_MS = 100;
+    private static final long PEEK_WAIT_MS = 5_000;
 
     private final MirrorRun run;
     private final TargetStream target;
@@ -40,13 +42,27 @@ final class StreamWriter implements AutoCloseable {
     StreamWriter(MirrorRun run, TargetStream target) throws InterruptedException {
         SluiceClient client = run.target();
         Mirror mirror = run.mirror();
-        // A checkpoint's id has at most 64 characters, and a stream's name may have more.
-        UUID hash = UUID.nameUUIDFromBytes(target.name().getBytes(StandardCharsets.UTF_8));
-        String id = mirror.name() + "." + HexFormat.of().toHexDigits(hash.getLeastSignificantBits());
+        String id = checkpointId(mirror, target.name());
         var unused = Checkpoint.createIfGone(client, mirror.positions(), id);
         this.run = run;
         this.target = target;
         this.checkpoint = Checkpoint.open(client, mirror.positions(), id);
+    }
+
+    private static String checkpointId(Mirror mirror, String stream) {
+        // A checkpoint's id has at most 64 characters, and a stream's name may have more.
+        UUID hash = UUID.nameUUIDFromBytes(stream.getBytes(StandardCharsets.UTF_8));
+        return mirror.name() + "." + HexFormat.of().toHexDigits(hash.getLeastSignificantBits());
+    }
+
+    /** Reads a stream's position without taking its checkpoint from a running mirror. Returns null if none arrives. */
+    static @Nullable StreamPosition peek(SluiceClient client, Mirror mirror, String stream) {
+        ConsumerOptions options = ConsumerOptions.DEFAULT.withFilter(checkpointId(mirror, stream));
+        Delivery stored = new PartitionProbe(client, mirror.positions()).first(options, PEEK_WAIT_MS);
+        // The checkpoint puts a token and a space before its value.
+        String value =
+                stored == null ? "" : new String(stored.body(), StandardCharsets.UTF_8).replaceFirst("^\\S* ?", "");
+        return value.isEmpty() ? null : StreamPosition.parse(value);
     }
 
     /** Returns null if the copy has not begun. */

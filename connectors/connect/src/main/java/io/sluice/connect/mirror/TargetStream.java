@@ -90,8 +90,9 @@ record TargetStream(SiteApi api, String name) {
      * Throws unless the stream has all messages of one position, and no more than those of another.
      *
      * @param arrived an earlier or the same position, whose messages this call awaits for a while
+     * @return the stream as it was checked
      */
-    void require(StreamInfo source, StreamPosition arrived, StreamPosition current) throws InterruptedException {
+    StreamInfo require(StreamInfo source, StreamPosition arrived, StreamPosition current) throws InterruptedException {
         long startNs = System.nanoTime();
         while (true) {
             StreamInfo info = existing(source);
@@ -109,7 +110,7 @@ record TargetStream(SiteApi api, String name) {
                 missingCount += Math.max(0, writtenCount(arrived, partition) - count);
             }
             if (missingCount == 0) {
-                return;
+                return info;
             } else if (System.nanoTime() - startNs > MAX_FORWARDING_NS) {
                 throw new ConnectorProblem(
                         "the target lacks " + missingCount + " messages that the mirror wrote. Unless they still wait"

@@ -104,6 +104,10 @@ public final class ConnectorStatus implements ClientListener {
         behindSinceMs = epochMs;
     }
 
+    public long behindSinceMs() {
+        return behindSinceMs;
+    }
+
     public long lagSeconds() {
         long sinceMs = behindSinceMs;
         return sinceMs == 0 || phase() == Phase.STANDBY ? 0 : Math.max(0, System.currentTimeMillis() - sinceMs) / 1_000;
