@@ -26,6 +26,19 @@ record HeadStart(StreamInfo earlier, StreamInfo later) {
         return new HeadStart(earlier, source.describe(position));
     }
 
+    /** Returns how many offsets the readers leave out that the source still has. */
+    long omittedCount(StreamPosition position) {
+        return IntStream.range(0, position.count())
+                .filter(index -> position.of(index).beginBy() > 0)
+                .mapToLong(index -> Math.max(
+                        0,
+                        offset(index, position.of(index))
+                                - Math.max(
+                                        position.of(index).next(),
+                                        later.range(index).first())))
+                .sum();
+    }
+
     long offset(int partition, PartitionPosition at) {
         if (at.beginBy() == 0) {
             return at.next();

@@ -88,6 +88,12 @@ final class StreamCopier {
         task.report(position.lagCount(seen), Long.MAX_VALUE, false);
         requireContinuity();
         headStart = HeadStart.measure(source, position, seen);
+        long omittedCount = headStart.omittedCount(position);
+        if (omittedCount > 0) {
+            run.status()
+                    .warn(source.api().address(source.name()) + " is copied without its oldest " + omittedCount
+                            + " offsets, which its retention is about to remove");
+        }
         try {
             openReaders();
             long lookAtNs = System.nanoTime();
