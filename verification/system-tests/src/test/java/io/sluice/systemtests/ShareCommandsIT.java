@@ -138,7 +138,9 @@ class ShareCommandsIT {
 
         String narrower = OWNER + OFFERS.replace("a.*", "a.1");
         assertThat(apply(owner, 1, narrower, "--safe")).contains("--allow offer:SHOP/orders/events/BILLING");
-        assertThat(apply(owner, 0, OWNER + OFFERS.replace("filter: a.*, ", ""), "--safe"))
+        String unfiltered = OWNER + OFFERS.replace("filter: a.*, ", "");
+        assertThat(apply(owner, 1, unfiltered, "--safe")).contains("--allow offer:SHOP/orders/events/BILLING");
+        assertThat(apply(owner, 0, unfiltered, "--safe --allow offer:SHOP/orders/events/BILLING"))
                 .contains("~ SHOP: filter of offer of orders/events to BILLING: a.* -> #");
         assertThat(apply(owner, 0, OWNER, "--prune")).contains("nothing to change");
         assertThat(apply(owner, 0, OWNER + "offers: []", "")).contains("nothing to change");

@@ -226,13 +226,17 @@ class SharingIT {
         shop.call("POST", Team.path(STREAM) + "/undelete", "").ok();
         assertThat(billing.drain("inbox/renamed", 1)).containsExactly("a");
 
-        shop.call("DELETE", Team.path(STREAM) + "?purge=true", "").ok();
+        shop.call("DELETE", Team.path(STREAM), "").ok();
         shop.define(STREAM, "'form':'stream'").publish(STREAM, "b");
-        assertThat(shop.call("GET", "/offers", "").ok().getJsonArray("offers")).isEmpty();
+        billing.accept(shop, STREAM, "inbox/renamed").ok();
+        billing.awaitLink("'state':'paused'");
         shop.offer(STREAM, billing, "'history':true").ok();
+        assertThat(shop.call("GET", "/offers", "").ok().getJsonArray("offers")).hasSize(1);
         assertThat(billing.awaitLink("'state':'revoked'").getString("reason")).contains("a new stream");
         billing.accept(shop, STREAM, "inbox/renamed").ok();
         assertThat(billing.drain("inbox/renamed", 1)).containsExactly("b");
+        shop.call("DELETE", Team.path(STREAM) + "?purge=true", "").ok();
+        assertThat(shop.call("GET", "/offers", "").ok().getJsonArray("offers")).isEmpty();
     }
 
     @Test

@@ -41,7 +41,7 @@ class SharingRulesIT {
         shop.offer(STREAM, billing, "'filter':'a.#.b'").refused(400, "last word");
         billing.accept(shop, STREAM, INBOX).refused(404, "sluice share offer " + shop.name());
 
-        shop.offer(STREAM, billing, "").ok();
+        assertThat(shop.offer(STREAM, billing, "'filter':'a.>'").ok().encode()).contains("literally");
         billing.define("inbox/values", "'form':'state'").define("inbox/two", "'partitions':2");
         billing.asOperator("PUT", "/groups/fast", "{'storage':'memory','queues':[{'name':'q'}]}");
         billing.accept(shop, STREAM, "orders").refused(400, "group/queue");
@@ -166,6 +166,8 @@ class SharingRulesIT {
 
         shop.call("DELETE", offer + "?safe=true", "").refused(409, offerItem);
         shop.call("PUT", offer + "?safe=true", "{'filter':'a'}").refused(409, offerItem);
+        shop.offer(STREAM, billing, "'filter':'a'").ok();
+        shop.call("PUT", offer + "?safe=true", "{'filter':'#'}").refused(409, offerItem);
         shop.call("DELETE", Team.path(STREAM) + "?safe=true", "").refused(409, "is accepted");
         shop.call("DELETE", "/groups/orders?safe=true", "").refused(409, "is accepted");
         billing.call("DELETE", Team.path(INBOX) + "?safe=true", "").refused(409, "copies into it");

@@ -49,7 +49,7 @@ public final class ShareRules {
             return refused;
         }
         SharedQueue stream = SharedQueue.of(parts.get(0));
-        TenantShares shares = pending.state().shares().of(owner.id());
+        TenantShares shares = withoutPredecessors(pending, owner, stream, put.reader());
         Offer before = shares.offers().stream()
                 .filter(each ->
                         each.stream().id() == stream.id() && each.reader().equals(put.reader()))
@@ -92,6 +92,23 @@ public final class ShareRules {
                     "reader", "a tenant needs no offer for its own stream: name another tenant, or add a subscription");
         }
         return filterProblem == null ? null : Refused.invalid("filter", filterProblem);
+    }
+
+    /**
+     * Returns the owner's offers without those of soft-deleted streams that had this name. Neither tenant could tell
+     * them from the new offer, and their link would wait for a stream that does not return.
+     */
+    private static TenantShares withoutPredecessors(
+            ChangeSet pending, TenantRecord owner, SharedQueue stream, String reader) {
+        TenantShares shares = pending.state().shares().of(owner.id());
+        for (Offer offer :
+                named(shares, new ShareCommand.RevokeOffer(owner.name(), stream.group(), stream.queue(), reader))) {
+            if (offer.stream().id() != stream.id()) {
+                shares = shares.without(offer);
+                pending.changes.add(Change.delete(offer.describe() + " for the deleted stream of that name"));
+            }
+        }
+        return shares;
     }
 
     /** A reader that was undeleted under another name keeps its link, which a second offer would not change. */

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.rest.shares;
 
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.KeyFilter;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.queuegroups.api.command.LinkStep;
@@ -87,6 +88,10 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
         String queue = request.path("queue");
         String reader = request.path("reader");
         JsonObject body = request.body();
+        String filter = body.getString("filter", KeyFilter.ALL);
+        if (KeyFilter.words(filter).stream().anyMatch(word -> word.equals(">") || word.equals("+"))) {
+            request.warn("the filter " + filter + " takes > and + literally: write * for one word, and # for the rest");
+        }
         withExtent(request, owner.parts(group, queue), extent -> {
             ShareCommand.PutOffer put = new ShareCommand.PutOffer(
                     owner.name(), group, queue, reader, body.getString("filter"), body.getBoolean("history"), extent);

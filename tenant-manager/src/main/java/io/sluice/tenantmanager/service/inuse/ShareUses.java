@@ -1,6 +1,5 @@
 package io.sluice.tenantmanager.service.inuse;
 
-import io.sluice.protocol.KeyFilter;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.rules.ShareRules;
@@ -26,12 +25,12 @@ record ShareUses(Shares shares, TenantRecord tenant) {
         Stream<UseFinding> uses = Stream.empty();
         if (command instanceof ShareCommand.RevokeOffer revoke) {
             uses = ShareRules.named(own, revoke).stream().flatMap(offer -> ofOffer(offer, offer.describe()));
-        } else if (command instanceof ShareCommand.PutOffer put
-                && put.filter() != null
-                && !put.filter().equals(KeyFilter.ALL)) {
+        } else if (command instanceof ShareCommand.PutOffer put && put.filter() != null) {
+            // A wider filter counts too, since no copy can be taken back.
             uses = own.offers().stream()
                     .filter(offer -> offer.stream().isNamed(put.group(), put.queue())
                             && offer.reader().equals(put.reader())
+                            && offer.stream().firstIn(tenant) != null
                             && !offer.filter().equals(put.filter()))
                     .flatMap(offer -> ofOffer(offer, "the filter of the " + offer.describe()));
         } else if (removesLink) {
