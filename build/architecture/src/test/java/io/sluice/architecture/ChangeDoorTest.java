@@ -43,6 +43,8 @@ final class ChangeDoorTest {
             "EXPIRY",
             "EXPORT",
             "HOME_POLICIES",
+            "LINKED_STREAMS",
+            "LINK_CURSOR",
             "LOCALS",
             "OUTBOXES",
             "PEEK",
