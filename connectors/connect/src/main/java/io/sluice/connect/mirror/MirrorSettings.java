@@ -42,6 +42,10 @@ record MirrorSettings(
         if (settings.texts("streams").isEmpty()) {
             throw settings.wrong("streams", "name streams or patterns, as in [orders, \"audit-*\"]");
         }
+        if (!settings.texts("accept").stream().allMatch(entry -> entry.contains("@"))) {
+            throw settings.wrong(
+                    "accept", "copy the whole entry that the stopped stream prints, as in [orders@04197404]");
+        }
         ClusterAddress from = ClusterAddress.of(source, source.text("url"));
         if (group.equals(targetGroup) && isSameTenant(SluiceUrl.parse(from.url()), SluiceUrl.parse(target.url()))) {
             throw source.wrong(
