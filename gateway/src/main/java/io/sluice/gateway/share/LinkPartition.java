@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * appends them in batches that move the cursor. After any failure, it drops its messages, pauses, and loads the cursor
  * again.
  *
- * <p><em>Invariants:</em> at most one step is under way. Between the stored cursor and {@link #position}, the source has
- * no message that the link must still copy. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> at most one step is under way. Between the stored cursor and {@link #position}, the source
+ * has no message that the link must still copy. <em>Confined to:</em> one event loop.
  */
 final class LinkPartition implements AdapterAppender.Appended {
     /** How long the cursor may stay behind messages that the filter excludes. */

@@ -96,8 +96,8 @@ public final class QueueProbes {
         if (!isState(client, queue)) {
             SluiceException refusal = refusal(client, queue, probe());
             throw new ConnectorProblem("positions need a state queue that the key may consume. Check the"
-                    + " connector's queue group and its setting positions; if nothing else uses that queue: `sluice queue put "
-                    + queue
+                    + " connector's queue group and its setting positions; if nothing else uses that queue:"
+                    + " `sluice queue put " + queue
                     + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));
         }
         requireUndivided(client, queue);

@@ -199,7 +199,7 @@ public final class LinkRules {
                 : null;
     }
 
-    /** Starts the reader's link that waits for this offer, if nothing is in its way. The owner learns of no obstacle. */
+    /** Starts the link that waits for this offer, if nothing is in its way. The owner learns of no obstacle. */
     static void startWaiting(ChangeSet pending, TenantRecord owner, Offer offer, ShareCommand.@Nullable Extent extent) {
         ControlState state = pending.state();
         // A soft-deleted reader may return, and its link then continues.

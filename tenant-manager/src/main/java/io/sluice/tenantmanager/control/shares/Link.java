@@ -20,8 +20,8 @@ public record Link(
         long createdMs,
         @Nullable Source source) {
     /**
-     * The stream to which a link is tied for good, and the last offer that the link had for it. The lists have an offset
-     * for each partition; a partition that was added later starts at offset 1.
+     * The stream to which a link is tied for good, and the last offer that the link had for it. The lists have an
+     * offset for each partition; a partition that was added later starts at offset 1.
      *
      * @param starts where the link began
      * @param floors the link skips to these offsets, since a renewed offer does not cover earlier messages
