@@ -192,6 +192,16 @@ abstract class MirrorLossCases {
     }
 
     @Test
+    void stopsIfItsBacklogIsRemovedBeforeItsFirstMessageIsCopied() throws Exception {
+        first.publish("orders", "x".repeat(2_000), "b");
+        second.sluice("limits", "set", "acme", "messageBytes=1000");
+        stop(first, second, ORDERS, "is too large");
+        purge();
+
+        stop(first, second, ORDERS, "has passed the mirror");
+    }
+
+    @Test
     void namesEachPartitionThatConsentCovers() throws Exception {
         first.stream("orders", ", \"partitions\": 7");
         try (ConnectorSet mirror = second.mirror(first, ORDERS)) {

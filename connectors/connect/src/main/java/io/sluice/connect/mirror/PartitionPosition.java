@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
  * @param checksum of its key and body, or {@link #UNKNOWN}
  * @param writtenCount the messages that the mirror has published to the target's partition
  * @param beginBy The copy may begin, or resume after an accepted loss, at any offset up to this one, since retention
- *     goes on meanwhile. It is the source's end at that decision, and 0 once a message is copied.
+ *     goes on meanwhile. It is the source's end at that decision, and 0 once a message is copied. It is not stored,
+ *     so a later attempt needs consent for whatever retention has removed since.
  */
 record PartitionPosition(long next, long offset, long timeMs, long checksum, long writtenCount, long beginBy) {
     static final long UNKNOWN = -1;
@@ -28,7 +29,7 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
 
     static PartitionPosition parse(String text) {
         long[] words = Stream.of(text.split(" ")).mapToLong(Long::parseLong).toArray();
-        return new PartitionPosition(words[0], words[1], words[2], words[3], words[4], words.length > 5 ? words[5] : 0);
+        return new PartitionPosition(words[0], words[1], words[2], words[3], words[4], 0);
     }
 
     static long checksum(Delivery delivery) {
@@ -79,7 +80,6 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
 
     @Override
     public String toString() {
-        return next + " " + offset + " " + timeMs + " " + checksum + " " + writtenCount
-                + (beginBy == 0 ? "" : " " + beginBy);
+        return next + " " + offset + " " + timeMs + " " + checksum + " " + writtenCount;
     }
 }

@@ -101,13 +101,16 @@ final class PartitionReader implements AutoCloseable {
         }
     }
 
+    /** Returns its memory to the budget. The reader is then spent. */
+    synchronized void dropMessages() {
+        full = true;
+        held.forEach(each -> budget.release(each.bytes()));
+        held.clear();
+    }
+
     @Override
     public void close() {
-        synchronized (this) {
-            full = true;
-            held.forEach(each -> budget.release(each.bytes()));
-            held.clear();
-        }
+        dropMessages();
         consumer.close();
     }
 }

@@ -13,12 +13,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to copy a stream. It checks both ends against the stored position, and then commits one batch after
  * another. At each {@code pollMs} it looks at both ends again. <em>Confined to:</em> the thread of its task.
  */
 final class StreamCopier {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamCopier.class);
     private static final int MAX_BATCH_COUNT = 1_000;
     private static final int MAX_BATCH_BYTES = 512 << 10;
     private static final long ROOM_WAIT_MS = 20;
@@ -90,9 +93,10 @@ final class StreamCopier {
         headStart = HeadStart.measure(source, position, seen);
         long omittedCount = headStart.omittedCount(position);
         if (omittedCount > 0) {
-            run.status()
-                    .warn(source.api().address(source.name()) + " is copied without its oldest " + omittedCount
-                            + " offsets, which its retention is about to remove");
+            LOG.warn(
+                    "{} is copied without its oldest {} offsets, which its retention is about to remove",
+                    source.api().address(source.name()),
+                    omittedCount);
         }
         try {
             openReaders();
@@ -157,9 +161,14 @@ final class StreamCopier {
 
     /** Replaces at most one, so that they do not exceed the budget together again. Returns whether any was spent. */
     private boolean replaceSpentReader() {
-        for (int step = 0; step < readers.size(); step++) {
-            int partition = (turn + step) % readers.size();
+        boolean isBlocked = isBlocked();
+        for (int step = 0; step < (isBlocked ? 1 : readers.size()); step++) {
+            int partition = isBlocked ? task.refusedPartition() : (turn + step) % readers.size();
             if (readers.get(partition).isSpent()) {
+                if (isBlocked) {
+                    // No other partition is copied meanwhile, so their messages would fill the budget for ever.
+                    readers.forEach(PartitionReader::dropMessages);
+                }
                 if (run.budget().hasRoom()) {
                     readers.get(partition).close();
                     readers.set(partition, open(partition));
@@ -279,12 +288,18 @@ final class StreamCopier {
         store(position.with(part.partition(), position.of(part.partition()).after(part.last(), 0)));
     }
 
+    /** Whether a message that was too large must be copied or left out before any other. */
+    private boolean isBlocked() {
+        int refused = task.refusedPartition();
+        return refused >= 0
+                && refused < readers.size()
+                && position.of(refused).next() < seen.range(refused).stable();
+    }
+
     /** Takes what has arrived, from the partitions in turn. */
     private List<StreamWriter.Part> gather() {
         int refused = task.refusedPartition();
-        boolean isBlocked = refused >= 0
-                && refused < readers.size()
-                && position.of(refused).next() < seen.range(refused).stable();
+        boolean isBlocked = isBlocked();
         List<StreamWriter.Part> parts = new ArrayList<>();
         int count = 0;
         long bytes = 0;

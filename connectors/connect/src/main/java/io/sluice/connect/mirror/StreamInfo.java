@@ -51,6 +51,7 @@ record StreamInfo(JsonNode definition, List<Range> partitions) {
         // The mirror's headers take room too, which matters once the copy is full.
         if (limit("maxBytes") != Long.MAX_VALUE
                 && limit("maxBytes") == source.limit("maxBytes")
+                && definition.path("bytes").asLong() > limit("maxBytes") / 2
                 && partitions.stream().anyMatch(range -> range.first() > 1)) {
             return "maxBytes";
         }
