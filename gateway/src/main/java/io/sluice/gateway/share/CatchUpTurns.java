@@ -24,6 +24,11 @@ final class CatchUpTurns {
         this.contentionLevel = contentionLevel;
     }
 
+    /** Returns whether links must wait for their turns now. */
+    boolean areNeeded() {
+        return contentionLevel.getAsDouble() >= 1;
+    }
+
     /** Returns the time from which a link that is behind may read again, after it has read so many bytes. */
     long nextReadMs(long nowMs, long readBytes) {
         double level = contentionLevel.getAsDouble();

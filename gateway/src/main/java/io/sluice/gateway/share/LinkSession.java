@@ -48,6 +48,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     private static final int LINK_HEAP_BYTES = 6_100;
 
     private static final int IDLE_WAIT_MS = 2_000;
+    private static final int TURN_CHECK_MS = 500;
 
     /** How long the partitions of a link wait for each other, so that one read serves them all. */
     private static final int SHORT_WAIT_MS = 200;
@@ -173,14 +174,17 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
 
     /** A poll waits for the link's turn, and briefly for the partitions that still copy. */
     private boolean delaysPoll() {
+        nextReadMs = turns.areNeeded() ? nextReadMs : Long.MIN_VALUE;
         boolean copying = partitions.stream().anyMatch(LinkPartition::isCopying);
         long dueMs = copying ? Math.max(nextReadMs, polledMs + SHORT_WAIT_MS) : nextReadMs;
         long nowMs = nowMs();
         boolean waits = dueMs > nowMs;
-        if (waits && dueMs < timerMs) {
-            timerMs = dueMs;
-            after(dueMs - nowMs, () -> {
-                timerMs = timerMs == dueMs ? Long.MAX_VALUE : timerMs;
+        // The contention may end before the turn comes.
+        long wakeMs = Math.min(dueMs, nowMs + TURN_CHECK_MS);
+        if (waits && wakeMs < timerMs) {
+            timerMs = wakeMs;
+            after(wakeMs - nowMs, () -> {
+                timerMs = timerMs == wakeMs ? Long.MAX_VALUE : timerMs;
                 poll();
             });
         }

@@ -115,6 +115,18 @@ class SharesTest {
     }
 
     @Test
+    void aTargetThatGrewWhileItsLinkHadNoOfferIsAligned() {
+        offer("billing");
+        accept("shop", false);
+        apply(new ShareCommand.RevokeOffer("shop", "g", "events", "billing"));
+        apply(Commands.tenant(
+                "billing", Commands.group("g", new QueueSpec("inbox", Map.of("partitions", 2), Map.of()))));
+        offer("billing");
+
+        assertThat(links().get(0).source().aligned()).isTrue();
+    }
+
+    @Test
     void aRecoveryLowersTheStartOfALinkToTheEndOfItsSource() {
         offer("billing");
         accept("shop", false);

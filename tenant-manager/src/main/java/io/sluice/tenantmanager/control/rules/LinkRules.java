@@ -234,7 +234,8 @@ public final class LinkRules {
         if (earlier != null) {
             floors = offer.history() ? earlier.floors() : extent.ends();
             starts = earlier.starts();
-            aligned = earlier.aligned();
+            // As in ShareUpkeep: the target may have grown while the link had no offer.
+            aligned = earlier.aligned() || aligned && open.first.queue().partitions() == 1;
         }
         long ownerId = open.owner.id();
         TenantShares shares = pending.shares.getOrDefault(
