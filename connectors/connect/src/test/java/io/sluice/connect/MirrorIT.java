@@ -214,11 +214,7 @@ final class MirrorIT extends MirrorLossCases {
                 }
             }
             // Once the mirror has passed the aborted end, its removal is no loss.
-            eventually(() -> assertThat(second.read("positions", 1))
-                    .map(Rig::body)
-                    .singleElement()
-                    .asString()
-                    .contains(",6 4 "));
+            second.awaitBodyWith("positions", ",6 4 ");
             first.admin("POST", "/groups/shop/queues/orders/purge", "");
             first.publish("orders", "after");
             producer.beginTransaction();

@@ -125,6 +125,18 @@ record MirrorSite(LocalCluster cluster, String tenant, Path directory) {
         return List.copyOf(seen);
     }
 
+    /** For a stream that is still being written, whose depth is not known. */
+    void awaitBodyWith(String queue, String text) throws Exception {
+        Queue<String> seen = new ConcurrentLinkedQueue<>();
+        try (SluiceClient client = SluiceClient.connect(url())) {
+            client.consumer(
+                    "shop/" + queue,
+                    ConsumerOptions.DEFAULT.withAutoAck(true).withStart(StartPosition.EARLIEST),
+                    each -> seen.add(Rig.body(each)));
+            eventually(() -> assertThat(seen).anyMatch(body -> body.contains(text)));
+        }
+    }
+
     void awaitBodies(String queue, String... bodies) throws Exception {
         assertThat(read(queue, bodies.length)).map(Rig::body).containsExactly(bodies);
     }
