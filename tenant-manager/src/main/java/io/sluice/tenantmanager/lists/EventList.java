@@ -31,7 +31,11 @@ public final class EventList {
             Event.Kind.TRANSACTION_TIMED_OUT,
             Event.Kind.CLIENT_REFUSED,
             Event.Kind.CONSUMER_HUNG,
-            Event.Kind.CLIENT_REFUSED);
+            Event.Kind.CLIENT_REFUSED,
+            Event.Kind.LINK_STALLED,
+            Event.Kind.FORWARDING_STALLED,
+            Event.Kind.LINK_GAP,
+            Event.Kind.MESSAGES_DROPPED);
 
     private final NodeLists lists;
 
