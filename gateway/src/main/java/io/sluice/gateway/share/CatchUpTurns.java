@@ -12,7 +12,7 @@ final class CatchUpTurns {
     static final long MAX_WAIT_MS = 10_000;
 
     /** At the contention level 1, the links read so much in a millisecond. A higher level divides it. */
-    static final int BYTES_PER_MS = 128 << 10;
+    static final int BYTES_PER_MILLISECOND = 128 << 10;
 
     /** A smaller read does not show that its link is far behind. */
     static final int MIN_READ_BYTES = 16 << 10;
@@ -38,7 +38,7 @@ final class CatchUpTurns {
         if (level < 1 || readBytes < MIN_READ_BYTES) {
             return nowMs;
         }
-        long turnMs = Math.round(level * (double) readBytes / BYTES_PER_MS);
+        long turnMs = Math.round(level * (double) readBytes / BYTES_PER_MILLISECOND);
         freeMs = Math.min(Math.max(freeMs, nowMs) + turnMs, nowMs + MAX_WAIT_MS);
         return freeMs;
     }

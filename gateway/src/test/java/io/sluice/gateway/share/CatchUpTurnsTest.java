@@ -1,6 +1,6 @@
 package io.sluice.gateway.share;
 
-import static io.sluice.gateway.share.CatchUpTurns.BYTES_PER_MS;
+import static io.sluice.gateway.share.CatchUpTurns.BYTES_PER_MILLISECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -11,15 +11,15 @@ class CatchUpTurnsTest {
 
     @Test
     void linksShareOneScheduleInProportionToTheLevelAndTheirReads() {
-        assertThat(turns.nextReadMs(100, BYTES_PER_MS)).isEqualTo(110);
-        assertThat(turns.nextReadMs(100, 2 * BYTES_PER_MS)).isEqualTo(130);
+        assertThat(turns.nextReadMs(100, BYTES_PER_MILLISECOND)).isEqualTo(110);
+        assertThat(turns.nextReadMs(100, 2 * BYTES_PER_MILLISECOND)).isEqualTo(130);
         level = 2;
-        assertThat(turns.nextReadMs(500, BYTES_PER_MS)).isEqualTo(502);
+        assertThat(turns.nextReadMs(500, BYTES_PER_MILLISECOND)).isEqualTo(502);
     }
 
     @Test
     void aSmallReadDoesNotWaitBehindTheOthers() {
-        assertThat(turns.nextReadMs(100, BYTES_PER_MS)).isEqualTo(110);
+        assertThat(turns.nextReadMs(100, BYTES_PER_MILLISECOND)).isEqualTo(110);
         assertThat(turns.nextReadMs(100, CatchUpTurns.MIN_READ_BYTES - 1)).isEqualTo(100);
     }
 
@@ -27,8 +27,8 @@ class CatchUpTurnsTest {
     void theWaitHasALimitAndEndsWithTheContention() {
         assertThat(turns.nextReadMs(100, Integer.MAX_VALUE)).isEqualTo(100 + CatchUpTurns.MAX_WAIT_MS);
         level = 0.5;
-        assertThat(turns.nextReadMs(200, BYTES_PER_MS)).isEqualTo(200);
+        assertThat(turns.nextReadMs(200, BYTES_PER_MILLISECOND)).isEqualTo(200);
         level = 10;
-        assertThat(turns.nextReadMs(200, BYTES_PER_MS)).isEqualTo(210);
+        assertThat(turns.nextReadMs(200, BYTES_PER_MILLISECOND)).isEqualTo(210);
     }
 }
