@@ -233,7 +233,9 @@ public enum FormatFeature {
     /** Tenants and plans have the setting {@code compression}, and log entries can be compressed. */
     COMPRESSION(6),
     /** A tenant can offer a stream, and a link copies it into a queue of another tenant. */
-    SHARING(6);
+    SHARING(6),
+    /** Scheduled and prepared messages; see {@link Deferral}. */
+    DEFERRED_MESSAGES(6);
 
     private final int since;
 

@@ -15,7 +15,8 @@ import java.nio.charset.StandardCharsets;
  * {@code u16 count, then (u16 length, UTF-8 name, u32 length, UTF-8 value)} each.
  *
  * <p>Each flag from {@link #HAS_ORIGIN} on announces a section {@code u32 length, bytes}, so that a reader can skip
- * sections that it does not know. The origin section is {@code u8 protocol, metadata} ({@link OriginSection}).
+ * sections that it does not know. The origin section is {@code u8 protocol, metadata} ({@link OriginSection}). A
+ * scheduled or prepared message has a {@link Deferral} as its next section.
  *
  * <p>All methods read by absolute position and never move the buffer. They trust a message that
  * {@link MessageValidator} has passed.
@@ -28,6 +29,7 @@ public final class MessageFormat {
     public static final int HAS_PRIORITY = 16;
     public static final int COMPRESSED_LZ4 = 32;
     public static final int HAS_ORIGIN = 64;
+    public static final int HAS_DEFERRAL = 128;
 
     /** Bytes before the optional fields: length, flags, checksum. */
     public static final int FIXED_BYTES = 10;
@@ -169,6 +171,11 @@ public final class MessageFormat {
     /** Position of the origin section's length field; only where {@link #HAS_ORIGIN} is set. */
     public static int originPosition(ByteBuffer buffer, int position) {
         return optional(buffer, position, HAS_ORIGIN);
+    }
+
+    /** Position of the deferral's length field; only where {@link #HAS_DEFERRAL} is set. */
+    static int deferralPosition(ByteBuffer buffer, int position) {
+        return optional(buffer, position, HAS_DEFERRAL);
     }
 
     /** Position of the body's first byte; the body ends where the message ends. */

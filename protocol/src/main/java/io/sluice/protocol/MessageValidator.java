@@ -22,7 +22,7 @@ public final class MessageValidator {
     /** No LZ4 block shrinks further than this. */
     public static final int MAX_COMPRESSION_RATIO = 255;
 
-    private static final int KNOWN_FLAGS = 2 * MessageFormat.HAS_ORIGIN - 1;
+    private static final int KNOWN_FLAGS = 2 * MessageFormat.HAS_DEFERRAL - 1;
 
     private final CRC32C crc = new CRC32C();
     private final int maxMessageBytes;
@@ -64,12 +64,17 @@ public final class MessageValidator {
      * @param position and {@code bytes} must lie within the buffer's limit
      */
     public Checked check(ByteBuffer buffer, int position, int bytes, int count) {
+        return check(buffer, position, bytes, count, false);
+    }
+
+    /** @param deferrable whether the messages may have a {@link Deferral} */
+    public Checked check(ByteBuffer buffer, int position, int bytes, int count, boolean deferrable) {
         int end = position + bytes;
         int at = position;
         int flags = 0;
         int largestBytes = 0;
         for (int i = 0; i < count; i++) {
-            String problem = checkOne(buffer, at, end);
+            String problem = checkOne(buffer, at, end, deferrable);
             if (problem != null) {
                 return new Checked(i, flags, largestBytes, "message " + i + ": " + problem, at - position);
             }
@@ -84,6 +89,10 @@ public final class MessageValidator {
 
     /** What is wrong with the message at {@code at}, which must not reach beyond {@code end}, or null. */
     public @Nullable String checkOne(ByteBuffer buffer, int at, int end) {
+        return checkOne(buffer, at, end, false);
+    }
+
+    private @Nullable String checkOne(ByteBuffer buffer, int at, int end, boolean deferrable) {
         if (end - at < MessageFormat.FIXED_BYTES) {
             return "only " + (end - at) + " bytes are left";
         }
@@ -97,6 +106,10 @@ public final class MessageValidator {
         int flags = MessageFormat.flags(buffer, at);
         if ((flags & ~KNOWN_FLAGS) != 0) {
             return "unknown flags 0x" + Integer.toHexString(flags & ~KNOWN_FLAGS);
+        }
+        if (!deferrable && (flags & MessageFormat.HAS_DEFERRAL) != 0) {
+            return "a scheduled or prepared message needs a plain publish to a queue, without a transaction or an"
+                    + " exchange";
         }
         int messageEnd = at + 4 + length;
         String problem = flags == 0 ? null : checkOptional(buffer, at, messageEnd, flags);
@@ -182,6 +195,13 @@ public final class MessageValidator {
                         + OriginSection.MAX_METADATA_BYTES + " bytes of metadata and lie within the message";
             }
             body += 4 + originBytes;
+        }
+        if ((flags & MessageFormat.HAS_DEFERRAL) != 0) {
+            Deferral deferral = Deferral.read(buffer, body, end);
+            if (deferral == null || deferral.problem() != null) {
+                return deferral == null ? "the deferral is malformed, or exceeds the message" : deferral.problem();
+            }
+            body += deferral.sizeBytes();
         }
         if ((flags & MessageFormat.COMPRESSED_LZ4) != 0) {
             long most = (long) (end - body) * MAX_COMPRESSION_RATIO;

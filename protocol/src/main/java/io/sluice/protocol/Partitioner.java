@@ -38,8 +38,14 @@ public record Partitioner(int count, String orderHeader, String idHeader, String
         return value == null ? ANY : Partitions.ofKey(value, count);
     }
 
-    /** The same for a message in wire form, whose fields lie within it. */
+    /**
+     * The same for a message in wire form, whose fields lie within it. One with a {@link Deferral} waits at partition 0,
+     * and gets its own partition afterwards.
+     */
     public int partition(ByteBuffer messages, int position) {
+        if (Deferral.isIn(messages, position)) {
+            return 0;
+        }
         int keyAt = position + MessageFormat.FIXED_BYTES;
         boolean keyed = (MessageFormat.flags(messages, position) & MessageFormat.HAS_KEY) != 0;
         if (orderHeader.isEmpty() && keyed && messages.getChar(keyAt) > 0) {

@@ -16,6 +16,7 @@ import io.sluice.gateway.session.producer.SessionProducers;
 import io.sluice.gateway.session.producer.TransactSession;
 import io.sluice.gateway.session.producer.TransactionTarget;
 import io.sluice.gateway.session.pull.BrowseSession;
+import io.sluice.gateway.session.pull.DeferredSession;
 import io.sluice.gateway.session.pull.PullSession;
 import io.sluice.gateway.session.pull.PulledSubscriptions;
 import io.sluice.gateway.session.reply.ReplySession;
@@ -37,7 +38,9 @@ import io.sluice.gateway.spi.Operations.SubscribeResult;
 import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.RoutingChange;
@@ -49,6 +52,7 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled;
 import io.sluice.protocol.frame.SettleReceipts;
+import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
@@ -92,6 +96,8 @@ final class Session implements Operations {
 
     /** Created at its first use. */
     private @Nullable TransactSession transactions;
+    /** Created at its first use. */
+    private @Nullable DeferredSession deferred;
 
     private final DurabilityNotices durabilities;
     private final PartitionNotices partitions;
@@ -285,6 +291,29 @@ final class Session implements Operations {
     }
 
     @Override
+    public Future<DeferralOutcome> decide(String queue, String id, Decision decision) {
+        return deferred().decide(queue, id, decision);
+    }
+
+    @Override
+    public Future<DeferredPage> listDeferred(String queue, boolean prepared, String after, int maxMessages) {
+        return scope.awaitingTokens.operation(
+                TextHeap.bytes(queue) + TextHeap.bytes(after),
+                () -> deferred().list(queue, prepared, after, maxMessages));
+    }
+
+    @Override
+    public Future<List<DeferredPage.Item>> checkPrepared(String group, String owner, int maxMessages) {
+        return scope.awaitingTokens.operation(
+                TextHeap.bytes(group) + TextHeap.bytes(owner), () -> deferred().check(group, owner, maxMessages));
+    }
+
+    private DeferredSession deferred() {
+        deferred = deferred == null ? new DeferredSession(scope, lookup) : deferred;
+        return deferred;
+    }
+
+    @Override
     public Future<String> openReplies() {
         return Future.succeededFuture(replies.open());
     }
@@ -395,6 +424,9 @@ final class Session implements Operations {
         routing.end();
         if (transactions != null) {
             transactions.end();
+        }
+        if (deferred != null) {
+            deferred.end();
         }
         scope.rules.end();
     }

@@ -1,7 +1,9 @@
 package io.sluice.gateway.spi;
 
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.RoutingChange;
@@ -14,6 +16,7 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.ReceiptsSettled.State;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts.Action;
+import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.vertx.core.Future;
@@ -157,6 +160,27 @@ public interface Operations {
 
     /** A step of one of Kafka's transactions. After {@code UNAVAILABLE}, it may have been applied. */
     Future<StepOutcome> transact(String group, TransactionStep step);
+
+    /**
+     * Cancels a scheduled message, or commits or rolls back a prepared one. Such a message is published like any other,
+     * with a {@link io.sluice.protocol.Deferral}. Needs the permission to publish to the queue. After
+     * {@code UNAVAILABLE} it may have been applied, and a repeat tells.
+     */
+    Future<DeferralOutcome> decide(String queue, String id, Decision decision);
+
+    /**
+     * Lists the scheduled or the prepared messages of a queue. Needs the permission to consume it.
+     *
+     * @param after the text of the last page's cursor, or empty
+     */
+    Future<DeferredPage> listDeferred(String queue, boolean prepared, String after, int maxMessages);
+
+    /**
+     * Takes overdue prepared messages that this client's API key has published in the group under this owner. The
+     * client is to decide each; until {@link io.sluice.protocol.Deferral#CHECK_INTERVAL_MS} has passed, no other gets
+     * it. It does not wait, and logs nothing if none is overdue.
+     */
+    Future<List<DeferredPage.Item>> checkPrepared(String group, String owner, int maxMessages);
 
     /** Completes at once, with the address to which others send this client's replies. */
     Future<String> openReplies();

@@ -1,6 +1,7 @@
 package io.sluice.gateway.spi;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.api.Verdict;
@@ -68,5 +69,12 @@ public final class Refusal extends RuntimeException {
     /** For {@link Future#recover}: handles one code, and passes other failures on. */
     public static <T> Function<Throwable, Future<T>> on(ErrorCode code, Supplier<Future<T>> instead) {
         return cause -> is(cause, code) ? instead.get() : Future.failedFuture(cause);
+    }
+
+    /** For any use of scheduled or prepared messages while a node of an earlier format runs. */
+    public static Refusal deferralsTooNew() {
+        return of(
+                ErrorCode.FORBIDDEN,
+                "not all nodes allow scheduled and prepared messages yet: " + FormatVersion.REMEDY);
     }
 }

@@ -58,6 +58,8 @@ public enum CommandType {
     CHANGE_ROUTING(60, 3, 4),
     COUNT_READS(63, 4),
     MOVE_LINK_CURSOR(91, 6),
+    DECIDE(92, 6),
+    CHECK_PREPARED(93, 6),
     TRANSACT(80, 5, 6),
     /** This and the following types are proposed by a shard's leader. */
     TICK(32),

@@ -31,12 +31,27 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
     /** The bit that marks an outbox of redriven messages. It also lies above the ids that the control shard assigns. */
     private static final long REDRIVEN = 1L << 50;
 
+    /** The bit of {@link #forFirstPartition}. Beside {@link #WILLS}, it cannot mean redriven messages. */
+    private static final long FIRST_PARTITION = REDRIVEN;
+
     /**
      * Returns the {@code toQueueId} for another partition of a queue. Such an outbox names its own group and the queue
      * id of partition 0, and the leader looks up the real target.
      */
     public static long forPartition(long queueId, int partition) {
         return queueId | (long) partition << PARTITION_SHIFT;
+    }
+
+    /**
+     * Returns the {@code toQueueId} for deferred messages that name partition 0. It is like the outbox for wills, but its
+     * FORWARD assigns no partitions.
+     */
+    public static long forFirstPartition(long queueId) {
+        return queueId | WILLS | FIRST_PARTITION;
+    }
+
+    public static boolean isForFirstPartition(long toQueueId) {
+        return Long.highestOneBit(toQueueId) == WILLS && (toQueueId & FIRST_PARTITION) != 0;
     }
 
     /** Returns the partition that {@link #forPartition} encoded, or 0 for any other id. */
@@ -73,6 +88,9 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
 
     /** Returns the plain queue id, without {@link #WILLS}, the partition number and the redrive bit. */
     public static long queueIdOf(long toQueueId) {
+        if (isForFirstPartition(toQueueId)) {
+            return toQueueId & ~forFirstPartition(0);
+        }
         return toQueueId & ~forPartition(isForRedrive(toQueueId) ? REDRIVEN : WILLS, partitionOf(toQueueId));
     }
 

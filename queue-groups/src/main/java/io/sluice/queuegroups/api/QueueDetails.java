@@ -35,6 +35,9 @@ public record QueueDetails(
     /** Has the value 1 if the queue's dead letters are messages whose delay has ended. It is only for metrics. */
     public static final String ONLY_DELAYS = "onlyDelays";
 
+    /** The age of the oldest prepared message, if there is one. */
+    public static final String OLDEST_PREPARED_MS = "oldestPreparedAgeMs";
+
     public QueueDetails(QueueStats stats, List<Lane> lanes, @Nullable RedriveStatus redrive) {
         this(stats, lanes, redrive, Collections.emptySortedMap());
     }
@@ -66,8 +69,11 @@ public record QueueDetails(
                 .map(lane -> new Lane(lane.position, lane.oldestAgeMs + ms, lane.ready, lane.unacked))
                 .toList();
         QueueDetails later = new QueueDetails(stats.agedBy(ms), older, redrive, figures);
-        Long waitedMs = figures.get(OLDEST_WAITING_MS);
-        return waitedMs == null ? later : later.with(OLDEST_WAITING_MS, waitedMs + ms);
+        for (String name : List.of(OLDEST_WAITING_MS, OLDEST_PREPARED_MS)) {
+            Long ageMs = figures.get(name);
+            later = ageMs == null ? later : later.with(name, ageMs + ms);
+        }
+        return later;
     }
 
     /**

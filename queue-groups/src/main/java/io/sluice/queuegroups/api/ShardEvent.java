@@ -248,6 +248,9 @@ public sealed interface ShardEvent extends Effect {
      */
     record ReceiptsSettled(long sender, BitSet gone, int acked) implements ShardEvent {}
 
+    /** A DECIDE or CHECK_PREPARED is applied. Each of those commands says what its response means. */
+    record Decided(long sender, long response) implements ShardEvent {}
+
     /** The response to CLOSE_PRODUCER: the producer does not belong to this sender, or no longer does. */
     record ProducerLeft(long sender) implements ShardEvent {}
 

@@ -129,6 +129,10 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<LinkCursor.Query, LinkCursor> LINK_CURSOR =
             new ShardQuestion<>(32, LinkCursor.Query.class, LinkCursor.class, "link-cursor", Retry.BRIEF);
 
+    /** Scheduled or prepared messages of a home group. From format version 6 on. */
+    public static final ShardQuestion<DeferredPage.Query, DeferredPage> DEFERRED =
+            new ShardQuestion<>(33, DeferredPage.Query.class, DeferredPage.class, "deferred-page", Retry.BRIEF);
+
     /** How long a request is retried while its shard has no leader. */
     public enum Retry {
         NEVER,

@@ -153,6 +153,8 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
         if (event instanceof ShardEvent.Claimed e) {
             start(out, 15, e).appendLong(e.presenceId()).appendByte((byte) (e.resumed() ? 1 : 0));
             writeState(out, e.state());
+        } else if (event instanceof ShardEvent.Decided e) {
+            start(out, 41, e).appendLong(e.response());
         } else if (event instanceof ShardEvent.Transacted e) {
             StepOutcome outcome = e.outcome();
             start(out, 40, e).appendByte((byte) outcome.status().ordinal());
@@ -228,6 +230,7 @@ final class EventWire implements LocalCodec.WireForm<EventBatch> {
             case 27 -> new ShardEvent.AckOverdue(sender, in.i32(), in.i64(), in.i64());
             case 28 -> new ShardEvent.OnTrial(sender, in.i32(), in.i64(), in.i32(), in.i64(), in.i64());
             case 40 -> new ShardEvent.Transacted(sender, outcome(in));
+            case 41 -> new ShardEvent.Decided(sender, in.i64());
             default -> null;
         };
     }

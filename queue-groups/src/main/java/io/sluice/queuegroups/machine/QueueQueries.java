@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,7 @@ public final class QueueQueries {
             details = details.with(QueueDetails.ONLY_DELAYS, 1);
         }
         GroupMachine group = groups.find(groupId);
+        details = new DeferredQueries(groups).counts(groupId, queueId).addTo(details, shardContext.nowMs());
         return group == null ? details : OutboxQueries.withStats(details, group.queues(), queue.definition());
     }
 
@@ -273,7 +275,10 @@ public final class QueueQueries {
         } else if (queue == null) {
             visitor.queue(source.tenantId(), source.groupId(), source.queueId(), null, StateHeap.NONE);
         } else {
-            visitor.queue(source.tenantId(), source.groupId(), source.queueId(), queue.stats(), queue.heap());
+            GroupMachine group = Objects.requireNonNull(groups.find(source.groupId()));
+            StateHeap heap = queue.heap()
+                    .plus(StateHeap.ofBacklog(group.queues().deferred().heapBytes(source.queueId())));
+            visitor.queue(source.tenantId(), source.groupId(), source.queueId(), queue.stats(), heap);
         }
     }
 

@@ -10,10 +10,12 @@ import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.store.LocationVisit;
+import io.sluice.queuegroups.machine.store.Run;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Makes the machines of all shards consistent with each other after a restore or a recovery, in which their logs end at
@@ -56,7 +58,9 @@ public final class ShardAlignment {
         String name = withoutTenant(group);
         for (Queue queue : group.queues().all()) {
             String address = name + "/" + queue.definition().name();
-            queue.forEachRun(LocationVisit.OF_MESSAGES, run -> indexes.merge(address, run.index(), Math::max));
+            Consumer<Run> visitor = run -> indexes.merge(address, run.index(), Math::max);
+            queue.forEachRun(LocationVisit.OF_MESSAGES, visitor);
+            group.queues().deferred().forEachRun(queue.definition().queueId(), chunk -> true, visitor);
         }
         return indexes;
     }
@@ -148,7 +152,8 @@ public final class ShardAlignment {
                         new SurvivingGroup.Defined(
                                 defined.name(),
                                 defined.controlIndex(),
-                                queue.storedMessages(),
+                                queue.storedMessages()
+                                        + group.queues().deferred().count(defined.queueId()),
                                 named == null
                                         ? new TreeMap<>()
                                         : named.softDeleted().names()));

@@ -356,4 +356,8 @@ public final class ShardMachine {
     public void verify() {
         groups.verify(moves::verify);
     }
+
+    public DeferredQueries deferred() {
+        return new DeferredQueries(groups);
+    }
 }

@@ -205,6 +205,8 @@ final class ShardRequests {
             logged.fail(refusal(ErrorCode.UNAVAILABLE, "could not be logged now"));
         } else if (response instanceof ShardEvent.Failed refused) {
             logged.fail(refusal(refused.code(), refused.message()));
+        } else if (response instanceof ShardEvent.Decided decided) {
+            logged.complete(decided.response());
         } else if (response instanceof ShardEvent.RoutingUnchanged) {
             logged.complete(ShardRouter.UNCHANGED);
         } else {

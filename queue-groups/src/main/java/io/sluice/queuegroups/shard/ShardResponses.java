@@ -15,6 +15,7 @@ import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.ShardAsk;
 import io.sluice.queuegroups.machine.RouteProbes;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.shard.dispatch.DeferredReader;
 import io.sluice.queuegroups.shard.dispatch.PeekReader;
 import io.sluice.queuegroups.shard.leader.ShardLeader;
 import io.sluice.queuegroups.shard.move.ShardExports;
@@ -69,6 +70,10 @@ final class ShardResponses {
                 ShardQuestion.STREAM_PRODUCERS,
                 query -> ofGroup(query.groupId(), machine -> machine.groups().producers(query)));
         add(ShardQuestion.PEEK, query -> peek(query, readers.peeks));
+        add(
+                ShardQuestion.DEFERRED,
+                query -> ofGroup(query.groupId(), machine -> machine.deferred().page(query, nowMs(machine)))
+                        .compose(found -> new DeferredReader(readers.peeks).read(query, found)));
         add(ShardQuestion.STREAMS, readers.streams::answer);
         add(
                 ShardQuestion.LINKED_STREAMS,

@@ -184,11 +184,16 @@ final class PublishTarget {
             if (queue.refusal != null) {
                 return Checked.refused(queue.refusal);
             }
-            MessageValidator.Checked checked =
-                    validator.get().check(publish.messages(), position, section.bytes(), section.count());
+            MessageValidator.Checked checked = validator
+                    .get()
+                    .check(publish.messages(), position, section.bytes(), section.count(), !publish.atomic());
             if (!checked.ok()) {
                 String problem = "PUBLISH to " + section.queue() + ": " + checked.problem();
                 return Checked.refused(Refusal.of(ErrorCode.BAD_FRAME, problem));
+            }
+            if ((checked.flags() & MessageFormat.HAS_DEFERRAL) != 0
+                    && !FormatFeature.DEFERRED_MESSAGES.isIn(directory.version())) {
+                return Checked.refused(Refusal.deferralsTooNew());
             }
             // Another shard could only drop a message without a key, and would do so after the confirm.
             if (publish.isTransaction()

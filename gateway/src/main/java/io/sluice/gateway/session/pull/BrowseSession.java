@@ -14,14 +14,9 @@ import io.sluice.protocol.frame.Received;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
-import io.sluice.tenantmanager.api.Verdict;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.eventbus.ReplyException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the BROWSE requests of one session, one at a time. Each returns a <em>page</em>: some ready messages of a
@@ -31,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class BrowseSession {
-    private static final int RETRY_MS = 50;
-    private static final int PAGE_BYTES = 1 << 20;
 
     /** The limit on the selector's evaluation steps for one page, since the event loop evaluates the selector. */
     private static final int MAX_SELECTOR_STEPS = 200_000;
@@ -43,10 +36,11 @@ public final class BrowseSession {
     private static final byte[] NO_RECEIPT = {};
 
     private final SessionScope scope;
-    private boolean busy;
+    private final PageReads pages;
 
     public BrowseSession(SessionScope scope) {
         this.scope = scope;
+        this.pages = new PageReads(scope);
     }
 
     /**
@@ -67,8 +61,7 @@ public final class BrowseSession {
         long nextPartitionCursor = partition + 1 < partitions.size() ? base + (1L << CURSOR_BITS) : 0;
         QueueRef queue = partitions.get(partition);
         admit(where);
-        busy = true;
-        scope.peer.memory().unsent().add(PAGE_BYTES);
+
         int max = Math.max(1, Math.min(maxMessages, Receive.MAX_MESSAGES));
         Peek peek = new Peek(
                 scope.principal.tenantId(),
@@ -79,22 +72,14 @@ public final class BrowseSession {
                 max,
                 true,
                 true);
-        Promise<Page> response = Promise.promise();
-        scope.loop
-                .node()
-                .router()
-                .peek(queue.shard(), peek)
-                .onComplete(result -> scope.loop.execute(() -> {
-                    Refusal refusal = finish(result, named);
-                    if (refusal == null) {
-                        Page page = select(where, result.result());
-                        response.complete(
-                                new Page(page.next() == 0 ? nextPartitionCursor : base + page.next(), page.items()));
-                    } else {
-                        response.fail(refusal);
-                    }
-                }));
-        return response.future();
+        return pages.read(
+                        () -> scope.loop.node().router().peek(queue.shard(), peek),
+                        read -> read.messages().stream().map(InspectedMessage::content),
+                        "there is no queue " + named.address())
+                .map(read -> {
+                    Page page = select(where, read);
+                    return new Page(page.next() == 0 ? nextPartitionCursor : base + page.next(), page.items());
+                });
     }
 
     private void admit(String where) {
@@ -102,42 +87,11 @@ public final class BrowseSession {
         if (problem != null || Selector.parse(where).readsBody()) {
             throw Refusal.of(
                     ErrorCode.FORBIDDEN, problem == null ? "browsing has no XPATH: select by headers" : problem);
-        } else if (busy
-                || scope.flow.deliverThrottle.paused()
-                || !scope.peer.writable()
-                || scope.peer.memory().unsent().mustWaitFor(PAGE_BYTES)) {
+        } else if (!pages.isReady() || scope.flow.deliverThrottle.paused()) {
             String reason = "another BROWSE is open, or this tenant's deliveries are held back; ask again";
-            throw new Refusal(ErrorCode.THROTTLED, reason, RETRY_MS);
+            throw new Refusal(ErrorCode.THROTTLED, reason, PageReads.RETRY_MS);
         }
         scope.takeOperations(1);
-    }
-
-    /** Releases the reserved memory and charges the messages that were read. Returns the refusal, or null. */
-    private @Nullable Refusal finish(AsyncResult<PeekedMessages> result, QueueRef queue) {
-        busy = false;
-        scope.peer.memory().unsent().release(PAGE_BYTES);
-        long bytes = result.succeeded() ? bytesOf(result.result().messages()) : 0;
-        if (bytes > PAGE_BYTES && scope.peer.memory().unsent().mustWaitFor(bytes)) {
-            String reason = "the node is short of memory, and this tenant's clients hold much of it; ask again";
-            return new Refusal(ErrorCode.THROTTLED, reason, RETRY_MS);
-        } else if (result.succeeded()) {
-            charge(result.result().messages());
-            return null;
-        }
-        return result.cause() instanceof ReplyException refused && refused.failureCode() == ErrorCode.NOT_FOUND.wire()
-                ? Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + queue.address())
-                : Refusal.of(ErrorCode.UNAVAILABLE, "the queue's shard does not answer; ask again");
-    }
-
-    private static long bytesOf(List<InspectedMessage> read) {
-        return read.stream().mapToLong(message -> message.content().remaining()).sum();
-    }
-
-    private void charge(List<InspectedMessage> read) {
-        long bytes = bytesOf(read);
-        if (bytes > 0 && scope.flow.gate.takeDeliver(read.size(), bytes) instanceof Verdict.Paced throttled) {
-            scope.flow.deliverThrottle.pause(throttled);
-        }
     }
 
     /** Returns the messages that match the selector. The page ends early if the evaluation takes too many steps. */

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.api.command;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.CommandType;
@@ -81,6 +82,11 @@ public record PublishCommand(
         public Section(long queueId, int count, int bytes, int flags) {
             this(queueId, count, bytes, flags, null);
         }
+
+        /** Returns whether any of the messages has a deferral. That needs layout 6. */
+        public boolean defers() {
+            return (flags & MessageFormat.HAS_DEFERRAL) != 0;
+        }
     }
 
     /** Acks one message of a pull receive; see {@link SettleReceiptsCommand.Settlement}. */
@@ -159,6 +165,15 @@ public record PublishCommand(
         return !sections.isEmpty() && sections.get(0).routing() != null;
     }
 
+    private boolean defers() {
+        for (Section section : sections) {
+            if (section.defers()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean isFenced() {
         for (Section section : sections) {
             if (section.sessionState() != 0) {
@@ -176,6 +191,9 @@ public record PublishCommand(
     public int layout() {
         if (link != null) {
             return FormatFeature.SHARING.since();
+        }
+        if (defers()) {
+            return FormatFeature.DEFERRED_MESSAGES.since();
         }
         if (keyedDigest != 0) {
             return FormatFeature.KEYED_DIGESTS.since();

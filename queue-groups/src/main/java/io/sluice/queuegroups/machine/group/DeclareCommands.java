@@ -259,11 +259,12 @@ final class DeclareCommands {
         return null;
     }
 
-    /** Returns whether messages wait for the queue in its group's outboxes. A refill counts from format 6 on. */
+    /** Returns whether messages are deferred for the queue, or wait in outboxes. A refill counts from format 6 on. */
     private boolean hasMessagesInOutboxes(QueueDefinition queue) {
         return context.shard().has(FormatFeature.COMPLETE_DELETION_HOLDS)
                         && queues.outboxes().waitingCount(queue.queueId()) > 0
                 || queues.outboxes().hasParked(queue.queueId())
+                || queues.deferred().count(queue.queueId()) > 0
                 || queues.partitions().waitingCount(queue) > 0;
     }
 

@@ -27,6 +27,9 @@ public final class GroupCodec {
     /** The bit that is set if the group has cursors of links. */
     private static final int HAS_LINK_CURSORS = 16;
 
+    /** The bit that is set if the group has deferred messages, or remembers their outcomes. */
+    private static final int HAS_DEFERRED = 32;
+
     private GroupCodec() {}
 
     /** Writes the group into a snapshot of its shard. */
@@ -63,9 +66,13 @@ public final class GroupCodec {
                 | (queues.softDeleted().isEmpty() ? 0 : HAS_SOFT_DELETED)
                 | (transactions == null ? 0 : HAS_TRANSACTIONS)
                 | (group.linkCursors().isEmpty() ? 0 : HAS_LINK_CURSORS)
+                | (queues.deferred().isEmpty() ? 0 : HAS_DEFERRED)
                 | (group.producers().sequences.isEmpty() ? 0 : HAS_BATCH_HISTORIES));
         if (!queues.softDeleted().isEmpty()) {
             queues.softDeleted().write(out);
+        }
+        if (!queues.deferred().isEmpty()) {
+            queues.deferred().write(out);
         }
         out.i64(group.storedDueMs());
         out.varint(group.quarantinedIndex());
@@ -100,6 +107,9 @@ public final class GroupCodec {
         int flags = in.u8();
         if ((flags & HAS_SOFT_DELETED) != 0) {
             group.queues().softDeleted().read(in);
+        }
+        if ((flags & HAS_DEFERRED) != 0) {
+            group.queues().deferred().read(in);
         }
         long dueMs = in.i64();
         long quarantinedIndex = in.varint();

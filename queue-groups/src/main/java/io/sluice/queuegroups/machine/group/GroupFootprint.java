@@ -112,6 +112,7 @@ public final class GroupFootprint {
         for (Queue queue : queues.all()) {
             long queueId = queue.definition().queueId();
             queue.forEachRun(wanted, run -> visitor.visit(queueId, run));
+            queues.deferred().forEachRun(queueId, wanted, run -> visitor.visit(queueId, run));
         }
     }
 
@@ -128,6 +129,7 @@ public final class GroupFootprint {
         group.sessionStates().rewriteWills(run -> true, rewriter);
         for (Queue queue : queues.all()) {
             queue.rewrite(chunk -> true, run -> true, rewriter);
+            queues.deferred().rewrite(queue.definition().queueId(), chunk -> true, run -> true, rewriter);
             queues.scheduler().reschedule(queue);
         }
     }

@@ -463,7 +463,10 @@ public final class GroupMachine {
         held = false;
         movedAway = true;
         deleted = true;
-        queues.removeAll().forEach(queue -> queue.releaseAll(releases));
+        for (Queue queue : queues.removeAll()) {
+            queue.releaseAll(releases);
+            queues.deferred().releaseAll(queue.definition().queueId(), releases);
+        }
         sessionStates.clearAfterMove();
         forwarded.clearAfterMove();
         queues.outboxes().releaseAll(releases);

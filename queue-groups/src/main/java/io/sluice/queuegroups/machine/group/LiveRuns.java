@@ -57,9 +57,9 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
     @Override
     public int queue(GroupMachine group, Queue queue) {
         seenRuns = 0;
-        queue.forEachRun(
-                LocationVisit.withPages(this::mayOverlap),
-                run -> collect(group, queue.definition().queueId(), run));
+        long queueId = queue.definition().queueId();
+        queue.forEachRun(LocationVisit.withPages(this::mayOverlap), run -> collect(group, queueId, run));
+        group.queues().deferred().forEachRun(queueId, this::mayOverlap, run -> collect(group, queueId, run));
         return seenRuns / RUNS_PER_UNIT;
     }
 

@@ -61,10 +61,11 @@ final class PublishCommands {
      * @param queue null if the queue does not exist or is soft-deleted, or if {@code fenced} is true
      * @param newRuns the messages; empty if {@code queue} is null
      * @param fenced whether the messages require a session state that their connection has lost
+     * @param defers whether some of the messages may be scheduled or prepared
      */
-    record Part(@Nullable Queue queue, int count, List<NewRun> newRuns, boolean fenced) {
+    record Part(@Nullable Queue queue, int count, List<NewRun> newRuns, boolean fenced, boolean defers) {
         Part(@Nullable Queue queue, int count, List<NewRun> newRuns) {
-            this(queue, count, newRuns, false);
+            this(queue, count, newRuns, false, false);
         }
     }
 
@@ -301,7 +302,8 @@ final class PublishCommands {
             if (newCount > 0) {
                 List<NewRun> newRuns =
                         queue == null ? List.of() : scanner.read(newCount, section.flags(), queue.definition());
-                parts.add(new Part(queue, newCount, newRuns, fenced));
+                boolean defers = section.defers() && context.shard().has(FormatFeature.DEFERRED_MESSAGES);
+                parts.add(new Part(queue, newCount, newRuns, fenced, defers));
             }
         }
         return parts;

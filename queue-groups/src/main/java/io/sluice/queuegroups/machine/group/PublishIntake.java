@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
@@ -42,10 +43,11 @@ record PublishIntake(GroupContext context, Queues queues) {
             if (budget.isExceeded()) {
                 List<Part> rest = parts.subList(i, parts.size());
                 int count = (int) NewRun.messages(allowed);
+                boolean defers = parts.get(i).defers();
                 removed = rest.stream().mapToInt(Part::count).sum() - count;
                 rest.clear();
                 if (count > 0) {
-                    parts.add(new Part(queue, count, allowed));
+                    parts.add(new Part(queue, count, allowed, false, defers));
                 }
             }
         }
@@ -67,6 +69,10 @@ record PublishIntake(GroupContext context, Queues queues) {
                 outcomes.reject(part.count(), ErrorCode.NOT_FOUND, NO_QUEUE);
                 continue;
             }
+            if (part.defers()) {
+                storeOrDefer(part.queue(), part.newRuns(), command, outcomes);
+                continue;
+            }
             if (PartitionOutboxes.anyForOtherPartition(part.queue(), part.newRuns())) {
                 storeByPartition(part.queue(), part.newRuns(), command, outcomes);
                 continue;
@@ -81,6 +87,18 @@ record PublishIntake(GroupContext context, Queues queues) {
                 rejectAsFull(part.queue(), part.count() - storedCount, 1, outcomes);
             }
             queues.scheduler().touch(part.queue());
+        }
+    }
+
+    /** Stores the messages one by one, since only some may have a deferral. */
+    private void storeOrDefer(Queue queue, List<NewRun> newRuns, CommandReader command, PublishOutcomes outcomes) {
+        DeferredCommands deferring = new DeferredCommands(context, queues);
+        for (NewRun single : NewRun.singles(newRuns, command.entry())) {
+            if (Deferral.isIn(command.entry(), single.offset())) {
+                deferring.defer(queue, single, command.entry(), outcomes);
+            } else {
+                store(List.of(new Part(queue, 1, List.of(single))), command, outcomes);
+            }
         }
     }
 

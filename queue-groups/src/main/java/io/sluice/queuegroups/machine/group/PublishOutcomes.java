@@ -43,6 +43,11 @@ final class PublishOutcomes {
         this.next = first;
     }
 
+    /** Returns the name of the API key that has published the messages. */
+    String keyName() {
+        return producer.keyName();
+    }
+
     /**
      * Confirms the next sequence numbers. Those whose messages are on their way to a partition are reported as being
      * forwarded instead, and {@link ForwardedPublishes} sends their outcomes later.

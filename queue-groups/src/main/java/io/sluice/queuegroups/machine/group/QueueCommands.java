@@ -112,12 +112,13 @@ final class QueueCommands {
     }
 
     /**
-     * Closes the clients of a removed queue, and drops its messages, including those that are parked for it or wait for
+     * Closes the clients of a removed queue, and drops its messages, including those that are deferred, parked or wait for
      * its other partitions. Emits their number unless it is 0, because the queue's statistics can no longer be read
      * afterwards.
      */
     void close(Queue queue, String why) {
         long messages = queue.storedMessages()
+                + queues.deferred().releaseAll(queue.definition().queueId(), releases)
                 + queues.partitions().drop(queue.definition(), releases)
                 + queues.outboxes().dropParked(queue.definition().queueId(), releases);
         if (messages > 0) {
@@ -234,6 +235,7 @@ final class QueueCommands {
         // Only this group's own wills and messages for exchanges are split by partition here. Other groups address one
         // partition, and a refill stays in its own partition.
         boolean splitsByPartition = forward.fromGroupId() == context.groupId()
+                && !OutboxId.isForFirstPartition(forward.queueId())
                 && ((forward.queueId() & OutboxId.WILLS) != 0 || OutboxId.isForExchange(forward.queueId()));
         MessageScanner scanner = splitsByPartition
                 ? queues.partitions().scanner(command, area, firstOrdinal)
@@ -337,6 +339,7 @@ final class QueueCommands {
         Queue queue = queues.findEvenIfDeleted(queueId);
         if (queue != null) {
             queue.rewrite(relocation::mayAffect, relocation::mayAffect, relocation);
+            queues.deferred().rewrite(queueId, relocation::mayAffect, relocation::mayAffect, relocation);
             queues.scheduler().reschedule(queue);
         }
     }

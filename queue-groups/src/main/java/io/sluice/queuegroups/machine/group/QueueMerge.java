@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Starts the merge of an undeleted queue into its <em>successor</em>, which is the queue that has taken its name. The
  * DEFINE_QUEUE that undeletes the queue starts it, and so does an unbounded REDRIVE between the two.
  *
- * <p>The source first transfers its bindings, and then all its messages through an unbounded redrive. The bindings move
- * within one command, so no message is routed to both queues.
+ * <p>The source first transfers its bindings and deferred messages, and then all others through an unbounded redrive.
+ * The bindings move within one command, so no message is routed to both queues.
  */
 record QueueMerge(GroupContext context, Queues queues) {
     /** Whether both queues are work queues, and the source was undeleted in order to be merged into the successor. */
@@ -56,6 +56,10 @@ record QueueMerge(GroupContext context, Queues queues) {
             }
         }
         queues.exchanges().unbindQueue(sourceId);
+        if (queues.deferred().count(sourceId) > 0) {
+            queues.deferred().merge(sourceId, successor.definition().queueId());
+            queues.scheduler().touch(successor);
+        }
         queues.scheduler().touch(source);
         return Objects.requireNonNull(source.backlog())
                 .mergeInto(successor.definition().queueId());

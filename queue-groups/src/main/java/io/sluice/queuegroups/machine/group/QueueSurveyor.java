@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.exchange.Policies;
+import io.sluice.queuegroups.machine.queue.DeferredMessages;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.QueueUsage;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -148,6 +149,8 @@ public final class QueueSurveyor {
         boolean retains = current.isStream() || current.isState();
         long storedCount = current.isStream() ? described(queue, stats).streamMessages() : queue.storedMessages();
         long outboxCount = QueueUsage.waitingFor(queues, current);
+        DeferredMessages deferred = queues.deferred();
+        long preparedCount = deferred.count(current.queueId()) - deferred.scheduledCount(current.queueId());
         QueueSurvey.Arriving arriving =
                 arrivals.getOrDefault(current.queueId(), QueueSurvey.Arriving.none(current.queueId()));
         long deadLetters = queues.outboxes().deadLetterCount(current);
@@ -158,7 +161,7 @@ public final class QueueSurveyor {
                 current.queueId(),
                 current.name(),
                 ByteBuffer.wrap(own.toBytes()),
-                storedCount + outboxCount + arriving.results() + (losesDeadLetters ? deadLetters : 0),
+                storedCount + outboxCount + preparedCount + arriving.results() + (losesDeadLetters ? deadLetters : 0),
                 outboxCount
                         + deadLetters
                         + (retains
@@ -167,8 +170,10 @@ public final class QueueSurveyor {
                                         storedCount - stats.unacked(),
                                         stats.ready() + stats.delayed() + retained(queue, stats))),
                 queues.partitions().waitingCount(current),
-                QueueUsage.storedBytes(queue),
-                queue.heap().totalBytes() + queues.exchanges().heapBytesOf(current.queueId()),
+                QueueUsage.storedBytes(queue) + deferred.bytes(current.queueId()),
+                queue.heap().totalBytes()
+                        + deferred.heapBytes(current.queueId())
+                        + queues.exchanges().heapBytesOf(current.queueId()),
                 proposed.changes()
                                 || query.policyChange().hasRemaining()
                                 || queues.softDeleted().isFrozen(current.queueId())

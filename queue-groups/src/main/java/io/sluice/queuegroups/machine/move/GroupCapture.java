@@ -46,8 +46,8 @@ public final class GroupCapture {
                 continue;
             }
             queues.add(new CapturedQueue(definition.queueId(), definition.name(), definition.controlIndex()));
-            messages += queue.storedMessages();
-            bytes += queue.stats().bytes();
+            messages += queue.storedMessages() + group.queues().deferred().count(definition.queueId());
+            bytes += queue.stats().bytes() + group.queues().deferred().bytes(definition.queueId());
         }
         return new CapturedGroup(group.groupId(), version, messages, bytes, queues);
     }

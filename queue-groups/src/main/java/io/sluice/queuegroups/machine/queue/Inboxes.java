@@ -274,8 +274,8 @@ public final class Inboxes {
      * The latter does not apply to an id with {@link OutboxId#WILLS}.
      */
     boolean isClosed(long queueId) {
-        return isClosedForDeletion(queueId & ~OutboxId.WILLS)
-                || queues.outboxes().isClosed(queueId);
+        long plainId = OutboxId.isForFirstPartition(queueId) ? OutboxId.queueIdOf(queueId) : queueId & ~OutboxId.WILLS;
+        return isClosedForDeletion(plainId) || queues.outboxes().isClosed(queueId);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.Partitioner;
@@ -295,7 +296,13 @@ public final class PartitionOutboxes {
     private LongStream ids(QueueDefinition queue) {
         return LongStream.concat(
                 IntStream.range(1, isHomeGroup ? queue.partitions() : 1).mapToLong(each -> idOf(queue, each)),
-                RedriveOutboxes.ids(queue));
+                LongStream.concat(RedriveOutboxes.ids(queue), firstPartitionIds(queue)));
+    }
+
+    private static LongStream firstPartitionIds(QueueDefinition queue) {
+        return LocalQueueIds.isLocal(queue.queueId())
+                ? LongStream.empty()
+                : LongStream.of(OutboxId.forFirstPartition(queue.queueId()));
     }
 
     /**

@@ -27,10 +27,10 @@ final class QueueDueTimes {
     /**
      * Stores the due times of a queue, and returns the machine time of its next tick.
      *
+     * @param dueMs when its messages need a tick, including the deferred ones
      * @param exists false for a queue that was removed; nothing is stored for it
      */
-    long update(Queue queue, boolean exists) {
-        long dueMs = queue.nextDueMs();
+    long update(Queue queue, long dueMs, boolean exists) {
         long expiryMs = expiryMs(queue);
         if (exists) {
             due.set(queue.definition().queueId(), dueMs);
@@ -57,8 +57,8 @@ final class QueueDueTimes {
         return ids;
     }
 
-    void verify(Queue queue) {
-        due.verify(queue.definition().queueId(), queue.nextDueMs(), context.nowMs());
+    void verify(Queue queue, long dueMs) {
+        due.verify(queue.definition().queueId(), dueMs, context.nowMs());
         expiries.verify(
                 queue.definition().queueId(),
                 expiryMs(queue),

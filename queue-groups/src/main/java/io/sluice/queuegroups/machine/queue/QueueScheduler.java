@@ -124,11 +124,17 @@ public final class QueueScheduler {
             queues.softDeleted().recount(queue);
             return Run.NEVER;
         }
-        long dueMs = due.update(queue, exists);
+        long dueMs = due.update(queue, dueMs(queue), exists);
         if (exists) {
             updateUnfinished(queue);
         }
         return dueMs;
+    }
+
+    private long dueMs(Queue queue) {
+        return Math.min(
+                queue.nextDueMs(),
+                queues.deferred().nextDueMs(queue.definition().queueId()));
     }
 
     private void updateUnfinished(Queue queue) {
@@ -160,6 +166,7 @@ public final class QueueScheduler {
         for (int i = 0; i < ids.size() && budget.visit(); i++) {
             Queue queue = byId.get(ids.getLong((first + i) % ids.size()));
             queue.tick(budget);
+            queues.deferred().tick(queue.definition(), budget);
             touch(queue);
         }
         queues.deduplication().tick(budget);
@@ -185,6 +192,6 @@ public final class QueueScheduler {
 
     void verify(Queue queue) {
         Check.that(queue.needsDispatch() == unfinished.contains(queue), "unfinished queues are wrong");
-        due.verify(queue);
+        due.verify(queue, dueMs(queue));
     }
 }

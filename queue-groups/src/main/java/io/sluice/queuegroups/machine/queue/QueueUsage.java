@@ -47,10 +47,11 @@ public record QueueUsage(Collection<Queue> queues) {
 
     /**
      * Returns how many messages wait for a queue in the outboxes of its own group: those for its partitions, redriven
-     * ones, those of a refill, the parked ones and wills.
+     * ones, those of a refill, the parked ones and wills. It adds the scheduled messages, which a purge drops too.
      */
     public static long waitingFor(Queues queues, QueueDefinition queue) {
         return queues.partitions().waitingCount(queue)
+                + queues.deferred().scheduledCount(queue.queueId())
                 + queues.outboxes().waitingCount(queue.queueId())
                 + queues.outboxes().waitingCount(queue.queueId() | OutboxId.WILLS);
     }

@@ -45,6 +45,7 @@ public final class Queues {
     private final Inboxes inboxes;
     private final Exchanges exchanges;
     private final DelayQueues delays;
+    private final DeferredMessages deferred;
     private final QueuePolicies policies;
     private final SoftDeletedQueues softDeleted;
     private final UncommittedRecords uncommitted = new UncommittedRecords(this);
@@ -76,7 +77,8 @@ public final class Queues {
         this.delays = new DelayQueues(context, this);
         this.exchanges = new Exchanges(context.ledger(), this::idOf, delays, context.lastUseClock());
         this.policies = new QueuePolicies(context, this, exchanges.policies());
-        this.softDeleted = new SoftDeletedQueues(context.ledger());
+        this.deferred = new DeferredMessages(context, outboxes);
+        this.softDeleted = new SoftDeletedQueues(context.ledger(), deferred);
         this.rolesMissing = !context.shard().has(FormatFeature.QUEUE_ROLES);
         whenRemoved(softDeleted::onErased);
         whenRemoved(uncommitted::remove);
@@ -235,6 +237,10 @@ public final class Queues {
         return delays;
     }
 
+    public DeferredMessages deferred() {
+        return deferred;
+    }
+
     public QueuePolicies policies() {
         return policies;
     }
@@ -354,6 +360,7 @@ public final class Queues {
         inboxes.remove(queueId);
         inboxes.remove(queueId | OutboxId.WILLS);
         inboxes.remove(OutboxId.forRedrive(queueId, 0));
+        inboxes.remove(OutboxId.forFirstPartition(queueId));
         queues.remove(queueId);
         indexByName(queue, null);
         onRemoved.accept(queueId);
@@ -374,12 +381,13 @@ public final class Queues {
     }
 
     /**
-     * Drops the queue's messages that are not checked out. That includes the messages in this group's outboxes that
-     * wait for the queue, for its other partitions, or for its dead-letter exchange. It does not purge the other
-     * partitions.
+     * Drops the queue's messages that are not checked out. That includes its scheduled messages, and those in this
+     * group's outboxes that wait for the queue, for its other partitions, or for its dead-letter exchange. It does not
+     * purge the other partitions.
      */
     public void purge(Queue queue, PendingReleases releases) {
         queue.totals().countDropped(partitions.drop(queue.definition(), releases), DropReason.PURGED);
+        queue.totals().countDropped(deferred.purge(queue.definition().queueId(), releases), DropReason.PURGED);
         purgePartition(queue, releases);
     }
 
@@ -456,6 +464,7 @@ public final class Queues {
     public void verify() {
         deduplication.verify();
         outboxes.verify();
+        deferred.verify(queueId -> queues.find(queueId) != null);
         policies.verify();
         exchanges.verify(queueId -> find(queueId) != null);
         for (Queue queue : queues.all()) {

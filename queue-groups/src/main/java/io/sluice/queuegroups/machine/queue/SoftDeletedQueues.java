@@ -32,6 +32,7 @@ public final class SoftDeletedQueues {
     private static final int ARRAY_BYTES = 24;
 
     private final TenantLedger ledger;
+    private final DeferredMessages deferred;
     private final StateMap<DeletedQueue> queues = new StateMap<>();
     /** The usage of each frozen queue, by queue id. It is derived state. */
     private final Map<Long, SoftDeletedUsage> usages = new TreeMap<>();
@@ -54,8 +55,9 @@ public final class SoftDeletedQueues {
      */
     private record DeletedQueue(long queueId, long controlIndex, List<byte[]> routing) {}
 
-    SoftDeletedQueues(TenantLedger ledger) {
+    SoftDeletedQueues(TenantLedger ledger, DeferredMessages deferred) {
         this.ledger = ledger;
+        this.deferred = deferred;
     }
 
     /** Returns whether the queue itself is soft-deleted, not just its group. It then has no name and no bindings. */
@@ -182,11 +184,15 @@ public final class SoftDeletedQueues {
         replace(
                 queueId,
                 new SoftDeletedUsage(
-                        QueueUsage.storedBytes(queue),
-                        queue.heap().totalBytes() + routingBytes,
+                        storedBytes(queue),
+                        queue.heap().totalBytes() + deferred.heapBytes(queueId) + routingBytes,
                         sums.unsettledRuns(),
                         sums.laneCount(),
                         new TenantCounts(sums.topicSubscriptions(), 0, 0, 0)));
+    }
+
+    private long storedBytes(Queue queue) {
+        return QueueUsage.storedBytes(queue) + deferred.bytes(queue.definition().queueId());
     }
 
     /** Updates what a soft-deleted group uses apart from its queues. Called after each change of that group. */
@@ -218,7 +224,7 @@ public final class SoftDeletedQueues {
     void verify(Queue frozen) {
         SoftDeletedUsage usage = usages.getOrDefault(frozen.definition().queueId(), SoftDeletedUsage.NONE);
         QueueUsage sums = new QueueUsage(List.of(frozen));
-        Check.same(QueueUsage.storedBytes(frozen), usage.storageBytes(), "bytes of a frozen queue");
+        Check.same(storedBytes(frozen), usage.storageBytes(), "bytes of a frozen queue");
         Check.same(sums.unsettledRuns(), usage.unsettledRuns(), "unsettled runs of a frozen queue");
         Check.same(sums.topicSubscriptions(), usage.counts().subscriptions(), "subscriptions of a frozen queue");
         Check.same(0, frozen.stats().consumers(), "consumers of a frozen queue");

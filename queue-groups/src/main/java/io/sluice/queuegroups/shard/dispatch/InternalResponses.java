@@ -25,6 +25,7 @@ public final class InternalResponses {
         }
         boolean responses = effect instanceof ShardEvent.Failed
                 || effect instanceof Effect.Redriven
+                || effect instanceof ShardEvent.Decided
                 || effect instanceof ShardEvent.RoutingUnchanged;
         if (responses && effect.sender() != 0) {
             bySender.put(effect.sender(), effect);

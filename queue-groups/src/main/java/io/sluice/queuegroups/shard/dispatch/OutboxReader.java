@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard.dispatch;
 
 import io.sluice.protocol.DeadLetterRoute;
+import io.sluice.protocol.Deferral;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
@@ -14,7 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the oldest messages of an outbox from the log. Each read from disk uses one of the tenant's slices.
+ * Reads the oldest messages of an outbox from the log. Each read from disk uses one of the tenant's slices. A
+ * scheduled or prepared message loses its deferral here.
  *
  * <p>Safe for any thread.
  */
@@ -65,6 +67,9 @@ public final class OutboxReader {
             DeadLetterRoute route = head.route();
             for (int at = 0; at < stored.limit(); at += 4 + stored.getInt(at)) {
                 ByteBuffer message = stored.slice(at, 4 + stored.getInt(at));
+                if (Deferral.isIn(message, 0)) {
+                    message = Deferral.removeFrom(message);
+                }
                 if (route != null) {
                     DeadLetterOrigin origin = head.origins().get(range);
                     message = route.copy(message, origin.reason(), origin.atMs());

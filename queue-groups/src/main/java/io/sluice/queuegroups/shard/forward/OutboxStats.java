@@ -113,7 +113,7 @@ public final class OutboxStats {
                     : Partitions.address(Partitions.home(plain.group()), partition) + "/" + plain.queue();
         }
         return route == null
-                ? tenants.address(id.tenantId(), id.toGroupId(), id.toQueueId() & ~OutboxId.WILLS)
+                ? tenants.address(id.tenantId(), id.toGroupId(), OutboxId.queueIdOf(id.toQueueId()))
                 : "a queue of exchange " + MappedNames.queue(route.exchange());
     }
 

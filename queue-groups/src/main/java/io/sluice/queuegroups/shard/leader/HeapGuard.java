@@ -155,7 +155,7 @@ final class HeapGuard {
         long bytes = holdsBodies ? publish.sizeBytes() : 0;
         for (PublishCommand.Section section :
                 PublishCommand.read(new PayloadReader(publish)).sections()) {
-            if ((section.flags() & MessageFormat.HAS_DELAY) != 0) {
+            if ((section.flags() & (MessageFormat.HAS_DELAY | MessageFormat.HAS_DEFERRAL)) != 0) {
                 bytes += (long) DELAYED_MESSAGE_BYTES * section.count();
             } else if ((section.flags() & (MessageFormat.HAS_KEY | MessageFormat.HAS_HEADERS)) != 0) {
                 bytes += (long) KEYED_MESSAGE_BYTES * section.count();

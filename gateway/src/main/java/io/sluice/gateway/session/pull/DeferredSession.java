@@ -1,0 +1,211 @@
+package io.sluice.gateway.session.pull;
+
+import io.sluice.gateway.session.lookup.QueueLookup;
+import io.sluice.gateway.session.scope.OpenRequests;
+import io.sluice.gateway.session.scope.SessionScope;
+import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.shards.ShardCall;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Names;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.TextHeap;
+import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.DeferredPage.Cursor;
+import io.sluice.queuegroups.api.DeferredPage.Item;
+import io.sluice.queuegroups.api.DeferredPage.Part;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.command.CheckPreparedCommand;
+import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueView;
+import io.vertx.core.Future;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Serves one session's decisions, lists and checks of scheduled and prepared messages. They all go to the home group.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+public final class DeferredSession {
+    /** So many retransmissions take about 15 s. */
+    private static final int MAX_REPEATS = 3;
+
+    private final SessionScope scope;
+    private final QueueLookup lookup;
+    private final OpenRequests requests;
+    private final PageReads pages;
+    private final Set<ShardCall> calls = new LinkedHashSet<>(2);
+
+    public DeferredSession(SessionScope scope, QueueLookup lookup) {
+        this.scope = scope;
+        this.lookup = lookup;
+        this.requests = new OpenRequests(scope);
+        this.pages = new PageReads(scope);
+    }
+
+    /**
+     * See {@link Operations#decide}. A decision costs as much as an ack, since each message gets one. One for an unknown
+     * id costs an operation.
+     */
+    public Future<DeferralOutcome> decide(String address, String id, Decision decision) {
+        requireName("id", id);
+        QueueRef queue = resolve(address, scope.principal.permissions()::mayPublish, "publish to");
+        DecideCommand command = new DecideCommand(
+                queue.queueId(), decision, id, ThreadLocalRandom.current().nextLong());
+        scope.flow.operations.settled(1);
+        return send(scope.route(queue), command, TextHeap.bytes(id))
+                .recover(
+                        cause -> Future.failedFuture(cause instanceof Refusal refusal ? queue.explain(refusal) : cause))
+                .map(DecideCommand::outcomeOf)
+                .onSuccess(outcome -> scope.flow.operations.charge(outcome == DeferralOutcome.UNKNOWN ? 1 : 0));
+    }
+
+    /** See {@link Operations#listDeferred}. */
+    public Future<DeferredPage> list(String address, boolean prepared, String after, int maxMessages) {
+        QueueRef queue = resolve(address, scope.principal.permissions()::mayConsume, "consume");
+        Cursor cursor = Cursor.parse(after);
+        if (cursor == null) {
+            throw Refusal.of(ErrorCode.BAD_FRAME, "the cursor is not from a page: omit it for the first page");
+        } else if (scope.flow.deliverThrottle.paused()) {
+            throw new Refusal(
+                    ErrorCode.THROTTLED, "this tenant's deliveries are held back; ask again", PageReads.RETRY_MS);
+        }
+        DeferredPage.Query query = DeferredPage.Query.of(
+                scope.principal.tenantId(),
+                new QueueId(queue.groupId(), queue.queueId()),
+                prepared ? Part.PREPARED : Part.SCHEDULED,
+                cursor,
+                maxMessages,
+                true);
+        return read(queue.shard(), query, "there is no queue " + address);
+    }
+
+    /**
+     * See {@link Operations#checkPrepared}. It does not wait for the delivery rate, which busy consumers could keep
+     * exhausted. The limit of checks limits what it reads.
+     */
+    public Future<List<Item>> check(String group, String owner, int maxMessages) {
+        requireName("owner", owner);
+        requireFormat();
+        GroupView home = lookup.homeGroup(group);
+        if (!scope.principal.permissions().mayTransactIn(group)) {
+            String denied = "key " + scope.principal.keyName() + " may publish to no queue of that queue group";
+            throw Refusal.of(ErrorCode.FORBIDDEN, denied);
+        } else if (home == null) {
+            throw Refusal.of(
+                    ErrorCode.NOT_FOUND,
+                    Names.isValid(group) ? "there is no queue group " + group : "no queue group can have that name");
+        }
+        DeferredPage.Query query = new DeferredPage.Query(
+                scope.principal.tenantId(),
+                home.groupId(),
+                0,
+                Part.OVERDUE,
+                Cursor.START,
+                Math.min(maxMessages, CheckPreparedCommand.MAX_COUNT),
+                scope.principal.keyName(),
+                owner,
+                true);
+        return read(home.shard(), query, "there is no queue group " + group)
+                .compose(page -> take(scope.route(home), page.items()));
+    }
+
+    /** Returns those of the overdue messages whose check this session has got. */
+    private Future<List<Item>> take(Route route, List<Item> overdue) {
+        if (overdue.isEmpty()) {
+            return Future.succeededFuture(overdue);
+        }
+        Payload command = new CheckPreparedCommand(overdue.stream()
+                .map(each -> new CheckPreparedCommand.Overdue(
+                        each.queueId(), each.checkCount(), each.deferral().id()))
+                .toList());
+        return send(route, command, overdue.stream().mapToLong(Item::bytes).sum())
+                .map(taken -> IntStream.range(0, overdue.size())
+                        .filter(i -> (taken >>> i & 1) != 0)
+                        .mapToObj(overdue::get)
+                        .toList());
+    }
+
+    private Future<DeferredPage> read(int shard, DeferredPage.Query query, String missing) {
+        if (!pages.isReady()) {
+            String reason = "another list or check of this connection is open, or its memory is used up; ask again";
+            throw new Refusal(ErrorCode.THROTTLED, reason, PageReads.RETRY_MS);
+        }
+        scope.takeOperations(1);
+        return requests.open(
+                0,
+                done -> pages.read(
+                                () -> scope.loop.node().router().ask(shard, ShardQuestion.DEFERRED, query),
+                                page -> page.items().stream().map(Item::content),
+                                missing)
+                        .onComplete(done));
+    }
+
+    private Future<Long> send(Route route, Payload command, long bytes) {
+        return requests.open(
+                bytes,
+                done -> requests.runWhenAllowed(() -> {
+                    ShardCall call = ShardCall.start(scope.shards, route, command, MAX_REPEATS, event -> {
+                        if (event instanceof ShardEvent.Decided decided) {
+                            done.complete(decided.response());
+                        } else if (event instanceof ShardEvent.Failed failed) {
+                            done.fail(Refusal.of(failed));
+                        }
+                    });
+                    calls.add(call);
+                    done.future().onComplete(result -> calls.remove(call));
+                }));
+    }
+
+    /** Returns partition 0 of a defined queue, whichever partition the address names. */
+    private QueueRef resolve(String address, BiPredicate<String, String> permitted, String action) {
+        requireFormat();
+        QueueAddress parsed = QueueAddress.parse(address);
+        if (parsed == null) {
+            throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(address)));
+        } else if (!permitted.test(parsed.group(), parsed.queue())) {
+            String denied = "key " + scope.principal.keyName() + " may not " + action + " " + address;
+            throw Refusal.of(ErrorCode.FORBIDDEN, denied);
+        }
+        GroupView home = lookup.homeGroup(Partitions.home(parsed.group()));
+        QueueView queue = home == null ? null : home.queues().get(parsed.queue());
+        if (home == null || queue == null) {
+            throw Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + address);
+        }
+        return new QueueRef(home.name(), parsed.queue(), home.shard(), home.groupId(), queue.queueId());
+    }
+
+    private void requireFormat() {
+        if (!scope.clusterAllows(FormatFeature.DEFERRED_MESSAGES)) {
+            throw Refusal.deferralsTooNew();
+        }
+    }
+
+    private static void requireName(String what, String text) {
+        String problem = Deferral.nameProblem(what, text);
+        if (problem != null) {
+            throw Refusal.of(ErrorCode.BAD_FRAME, problem);
+        }
+    }
+
+    /** Stops retransmitting the pending commands, which the shard may still apply, and completes none of their futures. */
+    public void end() {
+        calls.forEach(ShardCall::cancel);
+        requests.end();
+    }
+}

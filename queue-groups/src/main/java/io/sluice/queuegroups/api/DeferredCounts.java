@@ -1,0 +1,20 @@
+package io.sluice.queuegroups.api;
+
+/**
+ * The scheduled and prepared messages of one queue. Only partition 0 has any.
+ *
+ * @param prepared includes the parked ones
+ * @param oldestPreparedMs the machine time at which the oldest prepared message was stored; meaningless without any
+ */
+public record DeferredCounts(long scheduled, long prepared, long parked, long oldestPreparedMs) {
+    public static final DeferredCounts NONE = new DeferredCounts(0, 0, 0, 0);
+
+    /** Adds the statistics that are not 0. */
+    public QueueDetails addTo(QueueDetails details, long nowMs) {
+        QueueDetails all = scheduled == 0 ? details : details.with("scheduled", scheduled);
+        all = parked == 0 ? all : all.with("parked", parked);
+        return prepared == 0
+                ? all
+                : all.with("prepared", prepared).with(QueueDetails.OLDEST_PREPARED_MS, nowMs - oldestPreparedMs);
+    }
+}

@@ -1,0 +1,48 @@
+package io.sluice.queuegroups.api.command;
+
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.CommandType;
+
+/**
+ * Cancels a scheduled message of a home group, or commits or rolls back a prepared one. The response is a number, as for
+ * a redrive: the ordinal of a {@link DeferralOutcome}.
+ *
+ * <p>Layout 6: {@code u64 queueId, u8 decision, u64 requestId, string id}.
+ *
+ * @param requestId random, and the same in each repeat. So a late repeat spares a newer message with the same id
+ */
+public record DecideCommand(long queueId, Decision decision, String id, long requestId) implements Payload {
+    @Override
+    public CommandType type() {
+        return CommandType.DECIDE;
+    }
+
+    @Override
+    public int layout() {
+        return FormatFeature.DEFERRED_MESSAGES.since();
+    }
+
+    @Override
+    public void write(PayloadWriter out) {
+        out.i64(queueId).u8(decision.ordinal()).i64(requestId).string(id);
+    }
+
+    /** Decodes the response. */
+    public static DeferralOutcome outcomeOf(long response) {
+        return DeferralOutcome.values()[(int) response];
+    }
+
+    public static DecideCommand read(PayloadReader in) {
+        long queueId = in.i64();
+        int decision = in.u8();
+        long requestId = in.i64();
+        String id = in.string();
+        in.end();
+        if (decision >= Decision.values().length) {
+            throw in.malformed("decision " + decision);
+        }
+        return new DecideCommand(queueId, Decision.values()[decision], id, requestId);
+    }
+}

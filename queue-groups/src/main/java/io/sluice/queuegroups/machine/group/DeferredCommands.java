@@ -1,0 +1,120 @@
+package io.sluice.queuegroups.machine.group;
+
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.MessageValidator;
+import io.sluice.protocol.Partitioner;
+import io.sluice.queuegroups.api.RefusalCause;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.CheckPreparedCommand;
+import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.GroupContext;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.RejectReason;
+import io.sluice.queuegroups.machine.queue.deferred.DeferredRuns;
+import io.sluice.queuegroups.machine.queue.deferred.PreparedMessages;
+import io.sluice.queuegroups.machine.queue.deferred.QueueDeferrals;
+import io.sluice.queuegroups.machine.queue.messages.NewRun;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Accepts the scheduled and prepared messages of a publish, and applies DECIDE and CHECK_PREPARED. */
+record DeferredCommands(GroupContext context, Queues queues) {
+    private record Rejection(ErrorCode code, String message) {}
+
+    /** Stores one message that has a deferral, and confirms or rejects it. */
+    void defer(Queue queue, NewRun single, ByteBuffer entry, PublishOutcomes outcomes) {
+        Deferral deferral = Deferral.of(entry, single.offset());
+        if (deferral == null || deferral.timeMs() < 0 || deferral.partition() < Partitioner.ANY) {
+            outcomes.rejectNext(ErrorCode.BAD_FRAME, "the deferral is malformed");
+            return;
+        }
+        Rejection rejection = check(queue, deferral, single, entry);
+        if (rejection != null) {
+            outcomes.rejectNext(rejection.code, rejection.message);
+        } else if (queues.deferred()
+                .getOrCreate(queue.definition().queueId())
+                .add(single.run(), deferral, outcomes.keyName())) {
+            outcomes.confirm(1);
+            queue.totals().markUsed();
+            queues.scheduler().touch(queue);
+        } else {
+            String remedy = deferral.isPrepared() ? "commit it or roll it back" : "cancel it";
+            outcomes.rejectNext(
+                    ErrorCode.ALREADY_EXISTS,
+                    "a message with this id waits for queue "
+                            + queue.definition().name() + " already: " + remedy + " first, or choose another id");
+        }
+    }
+
+    /** Finds what would keep the message from its queue later, while its publisher can still be told. */
+    private @Nullable Rejection check(Queue queue, Deferral deferral, NewRun single, ByteBuffer entry) {
+        QueueDefinition definition = queue.definition();
+        String name = "queue " + definition.name();
+        QueueDeferrals waiting = queues.deferred().find(definition.queueId());
+        if (context.isSibling()) {
+            return new Rejection(
+                    ErrorCode.FORBIDDEN, "a scheduled or prepared message needs the plain name of " + name);
+        } else if (LocalQueueIds.isLocal(definition.queueId())) {
+            return new Rejection(
+                    ErrorCode.FORBIDDEN,
+                    name + " is temporary, and could end before a scheduled or prepared message: define it");
+        } else if (deferral.partition() >= definition.partitions()) {
+            return new Rejection(
+                    ErrorCode.NOT_FOUND, name + " has only the partitions 0 to " + (definition.partitions() - 1));
+        } else if (deferral.dueMs(context.nowMs()) - context.nowMs() > MessageValidator.MAX_DURATION_MS) {
+            return new Rejection(
+                    ErrorCode.BAD_FRAME, "the due time is more than ten years ahead: give milliseconds since 1970");
+        } else if (definition.maxBytes() > 0 && single.countedBytes() > definition.maxBytes()) {
+            return new Rejection(
+                    ErrorCode.TOO_LARGE, "the message alone exceeds the maxBytes of " + name + ": raise that limit");
+        } else if (deferral.isPrepared()
+                && waiting != null
+                && waiting.prepared().count() >= PreparedMessages.MAX_COUNT) {
+            return new Rejection(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    name + " has " + PreparedMessages.MAX_COUNT + " prepared messages: commit them or roll them back");
+        }
+        RejectReason why = queue.rejectReason(single, entry, false);
+        return why == null ? null : new Rejection(why.code(), why.message(queue));
+    }
+
+    void decide(CommandReader command) {
+        DecideCommand decide = DecideCommand.read(command.payload());
+        Queue queue = queues.find(decide.queueId());
+        if (queue == null) {
+            context.fail(command, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
+        } else {
+            respond(
+                    command,
+                    queues.deferred().decide(queue.definition(), decide).ordinal());
+            queues.scheduler().touch(queue);
+        }
+    }
+
+    void checkPrepared(CommandReader command) {
+        long taken = 0;
+        long bit = 1;
+        for (CheckPreparedCommand.Overdue each :
+                CheckPreparedCommand.read(command.payload()).messages()) {
+            Queue queue = queues.find(each.queueId());
+            QueueDeferrals waiting = queues.deferred().find(each.queueId());
+            if (queue != null && waiting != null) {
+                long hash = DeferredRuns.hashOf(each.id(), true);
+                taken |= waiting.prepared().check(hash, each.checkCount(), context.nowMs()) ? bit : 0;
+                queue.markChanged();
+            }
+            bit <<= 1;
+        }
+        respond(command, taken);
+    }
+
+    private void respond(CommandReader command, long response) {
+        context.emit(ClientKey.of(command), new ShardEvent.Decided(command.sender(), response));
+    }
+}

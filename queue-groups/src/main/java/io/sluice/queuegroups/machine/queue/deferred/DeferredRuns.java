@@ -1,0 +1,68 @@
+package io.sluice.queuegroups.machine.queue.deferred;
+
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.MappedNames;
+import io.sluice.queuegroups.machine.store.Run;
+import java.nio.ByteBuffer;
+
+/**
+ * Stores what the machine must know of a deferred message in the fields of its run, which no queue interprets yet. The
+ * id itself stays in the log. Its 64-bit hash replaces it, in {@link Run#key} and {@link Run#lane}.
+ * {@link Run#priorityLane} has the partition.
+ */
+public final class DeferredRuns {
+    private DeferredRuns() {}
+
+    /** Returns the hash of an id. It is cryptographic, so that a tenant cannot crowd a hash table. */
+    public static long hashOf(String id, boolean prepared) {
+        return hash((prepared ? "prepared/" : "scheduled/") + id);
+    }
+
+    /** Returns the hash of an owner of prepared messages. Each API key has its own owners. */
+    public static long ownerOf(String keyName, String owner) {
+        return hash(keyName.length() + "/" + keyName + owner);
+    }
+
+    private static long hash(String text) {
+        return ByteBuffer.wrap(MappedNames.sha256(text)).getLong();
+    }
+
+    /** Returns the run in which one new message waits. */
+    public static Run of(Run message, Deferral deferral) {
+        long hash = hashOf(deferral.id(), deferral.isPrepared());
+        return with(message, message.publishedMs(), hash, deferral.partition());
+    }
+
+    /** Returns the message as it enters an outbox now. */
+    public static Run released(Run waiting, long nowMs) {
+        return with(waiting, nowMs, 0, 0);
+    }
+
+    private static Run with(Run run, long timeMs, long hash, int partition) {
+        int high = (int) (hash >>> Integer.SIZE);
+        return new Run(
+                0,
+                run.index(),
+                run.ordinal(),
+                1,
+                run.bytes(),
+                Run.NEVER,
+                timeMs,
+                timeMs,
+                high,
+                0,
+                (int) hash,
+                partition,
+                null,
+                0);
+    }
+
+    public static long hashIn(Run waiting) {
+        return (long) waiting.key() << Integer.SIZE | Integer.toUnsignedLong(waiting.lane());
+    }
+
+    /** Returns {@link Deferral#partition}. */
+    public static int partitionIn(Run waiting) {
+        return waiting.priorityLane();
+    }
+}
