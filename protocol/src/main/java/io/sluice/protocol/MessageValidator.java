@@ -22,7 +22,7 @@ public final class MessageValidator {
     /** No LZ4 block shrinks further than this. */
     public static final int MAX_COMPRESSION_RATIO = 255;
 
-    private static final int KNOWN_FLAGS = 2 * MessageFormat.HAS_DEFERRAL - 1;
+    private static final int KNOWN_FLAGS = 2 * MessageFormat.HAS_ORIGIN - 1;
 
     private final CRC32C crc = new CRC32C();
     private final int maxMessageBytes;
@@ -104,12 +104,12 @@ public final class MessageValidator {
             return "message of " + (length + 4L) + " bytes, at most " + maxMessageBytes + " are allowed";
         }
         int flags = MessageFormat.flags(buffer, at);
-        if ((flags & ~KNOWN_FLAGS) != 0) {
-            return "unknown flags 0x" + Integer.toHexString(flags & ~KNOWN_FLAGS);
-        }
-        if (!deferrable && (flags & MessageFormat.HAS_DEFERRAL) != 0) {
+        int unknown = flags & ~(KNOWN_FLAGS | (deferrable ? MessageFormat.HAS_DEFERRAL : 0));
+        if (unknown == MessageFormat.HAS_DEFERRAL) {
             return "a scheduled or prepared message needs a plain publish to a queue, without a transaction or an"
                     + " exchange";
+        } else if (unknown != 0) {
+            return "unknown flags 0x" + Integer.toHexString(unknown);
         }
         int messageEnd = at + 4 + length;
         String problem = flags == 0 ? null : checkOptional(buffer, at, messageEnd, flags);

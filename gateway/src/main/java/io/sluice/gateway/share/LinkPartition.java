@@ -29,7 +29,7 @@ final class LinkPartition implements AdapterAppender.Appended {
     private static final long MIN_PAUSE_MS = 50;
     private static final long MAX_PAUSE_MS = 5_000;
     private static final int MAX_BATCH_COUNT = 1 << 16;
-    private static final String SOURCE_AWAY = "the source does not respond: the link continues when it does";
+    private static final String SOURCE_UNAVAILABLE = "the source does not respond: the link continues when it does";
 
     private enum Phase {
         /** It pauses, loads its cursor, or waits for the outcome of a step. */
@@ -129,7 +129,7 @@ final class LinkPartition implements AdapterAppender.Appended {
     void polled(StreamReader.Place place, @Nullable LinkPage page) {
         phase = Phase.READABLE;
         if (place.status() != StreamReader.Status.OK && place.status() != StreamReader.Status.OUT_OF_RANGE) {
-            pause(SOURCE_AWAY);
+            pause(SOURCE_UNAVAILABLE);
             return;
         } else if (position > place.endOffset()) {
             pause("the source has lost messages that the link has passed: remove the link, and accept the offer again");

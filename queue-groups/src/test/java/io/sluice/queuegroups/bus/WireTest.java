@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ConsumerAsk;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
@@ -291,6 +292,19 @@ class WireTest {
         }
         LinkCursor cursor = new LinkCursor(1, 2, 3);
         assertThat(roundTrip(registered("sluice.link-cursor"), cursor)).isEqualTo(cursor);
+    }
+
+    @Test
+    void pagesOfDeferredMessagesCrossTheBus() {
+        var cursor = new DeferredPage.Cursor(4, 5);
+        var query = new DeferredPage.Query(1, 2, 3, DeferredPage.Part.OVERDUE, cursor, 6, "key", "shop", true);
+        ShardAsk sent = new ShardAsk.Asking(ShardQuestion.DEFERRED, query);
+        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
+        var item = new DeferredPage.Item(1, "q", 2, 3, 4, true, 5, ByteBuffer.wrap(new byte[] {6, 7}));
+        EventBatch decided = new EventBatch(ORIGIN, 3, 4, 5, Sharing.UNKNOWN, List.of(new ShardEvent.Decided(1, 2)));
+        assertThat(roundTrip(new EventWire(), decided)).isEqualTo(decided);
+        DeferredPage page = new DeferredPage(List.of(item), cursor);
+        assertThat(roundTrip(registered("sluice.deferred-page"), page)).isEqualTo(page);
     }
 
     @Test

@@ -59,6 +59,7 @@ final class ScenarioLogs {
             SharedPrefetchTest.class,
             StampsTest.class,
             LinkCursorsTest.class,
+            DeferredMessagesTest.class,
             StickyKeysTest.class,
             TakeoverTest.class,
             UnresumableConsumersTest.class,

@@ -9,12 +9,15 @@ import io.sluice.config.HeapAccount;
 import io.sluice.metrics.Events;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
+import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
@@ -27,6 +30,7 @@ import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
+import io.sluice.queuegroups.api.command.DecideCommand;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -35,6 +39,7 @@ import io.sluice.queuegroups.api.command.LinkStep;
 import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
+import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -132,6 +137,17 @@ final class StateHeapTest {
                         WORK,
                         (t, i) -> t.apply(
                                 0, new MoveLinkCursorCommand(new LinkStep(1, i % 100, QUEUE, i / 100, 0, 1, 0)))),
+                kind(
+                        "scheduled message",
+                        25_000,
+                        WORK,
+                        (t, i) -> t.defer(Deferral.afterDelay("order-" + i, 1_800_000))),
+                kind(
+                        "prepared message",
+                        10_000,
+                        WORK,
+                        (t, i) -> t.defer(Deferral.prepared("order-" + i, "shop", 6_000))),
+                kind("outcome of a decision", 7_000, WORK, StateHeapTest::cancelled),
                 kind("producer", 5_000, WORK, (t, i) -> t.apply(i, new OpenProducerCommand("producer" + i, "key"))));
     }
 
@@ -324,6 +340,20 @@ final class StateHeapTest {
         }
         subscribe(i, 1, durable(i, "odd").withStart(StartPosition.EARLIEST));
         TestSelectorScanner.answers(h, Integer.MAX_VALUE).forEach(h::applyUnverified);
+    }
+
+    private void defer(Deferral deferral) {
+        ByteBuffer message = deferral.attachTo(Messages.encode(Harness.plain(1, 1)));
+        var section = new PublishCommand.Section(QUEUE, 1, message.remaining(), MessageFormat.HAS_DEFERRAL);
+        if (sequence == 1) {
+            h.applyUnverified(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        }
+        apply(PRODUCER, new PublishCommand(epoch, sequence++, false, List.of(section), message));
+    }
+
+    private void cancelled(int i) {
+        defer(Deferral.afterDelay("order-" + i, 1_000));
+        apply(0, new DecideCommand(QUEUE, Decision.CANCEL, "order-" + i, i));
     }
 
     private void delayed(int i) {

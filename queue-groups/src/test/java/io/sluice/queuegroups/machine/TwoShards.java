@@ -4,7 +4,9 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static io.sluice.queuegroups.machine.Harness.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.OutboxId;
@@ -28,6 +30,7 @@ import io.sluice.queuegroups.machine.move.CopyPlan;
 import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.store.LiveRun;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +108,16 @@ final class TwoShards {
                 (int) MessageRange.messages(head.ranges()),
                 head.refusableCount(),
                 head.subscription(),
-                Messages.read(from.log, head.ranges()));
+                withoutDeferrals(Messages.read(from.log, head.ranges())));
+    }
+
+    private static ByteBuffer withoutDeferrals(ByteBuffer stored) {
+        ByteBuffer copies = ByteBuffer.allocate(stored.remaining());
+        for (int at = 0; at < stored.limit(); at += MessageFormat.sizeBytes(stored, at)) {
+            ByteBuffer message = stored.slice(at, MessageFormat.sizeBytes(stored, at));
+            copies.put(Deferral.isIn(message, 0) ? Deferral.removeFrom(message) : message);
+        }
+        return copies.flip();
     }
 
     /** Returns what the sender logs then. A refusal releases nothing. */

@@ -6,13 +6,16 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerMode;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.DedupeScope;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.LocalQueueSpec;
+import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.QueueOption;
@@ -312,6 +315,21 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(payload);
     }
 
+    static Stream<Payload> ofDeferredMessages() {
+        List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, MessageFormat.HAS_DEFERRAL));
+        return Stream.of(
+                new PublishCommand(1, 2, false, section, bytes(9)),
+                new DecideCommand(1, Decision.ROLL_BACK, "größe/1", -2),
+                new CheckPreparedCommand(List.of(
+                        new CheckPreparedCommand.Overdue(1, 2, "a"), new CheckPreparedCommand.Overdue(3, 15, "b"))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ofDeferredMessages")
+    void theCommandsOfDeferredMessagesReadWhatTheyWrite(Payload payload) throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(payload);
+    }
+
     static Stream<Payload> ofHeldMessages() {
         return Stream.of(
                 new GrantUnackedCommand(1, 2),
@@ -381,6 +399,7 @@ class CommandLayoutsTest {
                         ofConsolidation(),
                         ofAddedPartitions(),
                         ofLinks(),
+                        ofDeferredMessages(),
                         Stream.<Payload>of(keepingASubscription()))
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
@@ -394,6 +413,8 @@ class CommandLayoutsTest {
         assertThat(names(SoftDeleteSubscriptionCommand.Step.values()))
                 .as("KEEP_SUBSCRIPTION")
                 .isEqualTo("DELETE UNDELETE ERASE");
+        assertThat(names(Decision.values())).as("DECIDE").isEqualTo("CANCEL COMMIT ROLL_BACK");
+        assertThat(names(Deferral.Kind.values())).as("PUBLISH").isEqualTo("AFTER_DELAY AT_TIME PREPARED");
         assertThat(names(Outcome.values())).as("SETTLE").isEqualTo("ACK REQUEUE DISCARD RELEASE");
         assertThat(names(SettleReceiptsCommand.Action.values()))
                 .as("SETTLE_RECEIPTS")

@@ -64,6 +64,7 @@ final class CommandHeapTest {
                     CLOSE_PRODUCER,
                     SET_PREFETCH,
                     COUNT_READS,
+                    CHECK_PREPARED,
                     RAISE_VERSION,
                     STATE_HASH,
                     SET_LIMITS,
@@ -71,6 +72,8 @@ final class CommandHeapTest {
                     SUSPEND_GROUP,
                     GRANT_UNACKED,
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
+            case DECIDE ->
+                "It replaces a message that a PUBLISH was charged for by one of a limited number of outcomes.";
             case MOVE_LINK_CURSOR ->
                 "A group has one cursor for each slot of a link and partition. StateHeapTest measures them.";
             case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, TIME_OUT, GATEWAY_LOST, TICK, FAN_OUT ->

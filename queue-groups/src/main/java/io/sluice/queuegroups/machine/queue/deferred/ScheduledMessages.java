@@ -12,9 +12,9 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.store.Ttl;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2LongLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2LongMap;
 import it.unimi.dsi.fastutil.longs.Long2LongMaps;
-import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,8 +36,8 @@ public final class ScheduledMessages {
     private static final int INDEX_BITS = 6;
 
     private static final int TABLE_HEAP_BYTES = 250;
-    /** Two longs, in a table that is between 3/8 and 3/4 full while it grows. */
-    private static final int ENTRY_HEAP_BYTES = 43;
+    /** Three longs, in a table that is between 3/8 and 3/4 full while it grows. */
+    private static final int ENTRY_HEAP_BYTES = 56;
 
     /** A value of the index, its <em>slot</em>, has the due time above this many low bits of the position. */
     private static final int POSITION_BITS = 20;
@@ -50,7 +50,7 @@ public final class ScheduledMessages {
     private static final Comparator<Cursor> ORDER =
             Comparator.comparingLong(Cursor::timeMs).thenComparingLong(Cursor::number);
 
-    private final Int2ObjectLinkedOpenHashMap<Long2LongOpenHashMap> index = new Int2ObjectLinkedOpenHashMap<>(2);
+    private final Int2ObjectLinkedOpenHashMap<Long2LongLinkedOpenHashMap> index = new Int2ObjectLinkedOpenHashMap<>(2);
     private final DelayedRuns waiting;
     private long nextPosition;
 
@@ -85,20 +85,20 @@ public final class ScheduledMessages {
 
     /** Returns 0 if no message has this hash. */
     private long slotOf(long hash) {
-        Long2LongOpenHashMap table = index.get(tableOf(hash));
+        Long2LongLinkedOpenHashMap table = index.get(tableOf(hash));
         return table == null ? 0 : table.get(hash);
     }
 
     private void index(Run run) {
         long hash = DeferredRuns.hashIn(run);
-        index.computeIfAbsent(tableOf(hash), any -> new Long2LongOpenHashMap(2))
+        index.computeIfAbsent(tableOf(hash), any -> new Long2LongLinkedOpenHashMap(2))
                 .put(hash, run.readyMs() << POSITION_BITS | (run.position() & POSITION_MASK));
     }
 
     private @Nullable Run unindexed(@Nullable Run run) {
         if (run != null) {
             long hash = DeferredRuns.hashIn(run);
-            Long2LongOpenHashMap table = index.get(tableOf(hash));
+            Long2LongLinkedOpenHashMap table = index.get(tableOf(hash));
             table.remove(hash);
             if (table.isEmpty()) {
                 index.remove(tableOf(hash));
@@ -143,7 +143,7 @@ public final class ScheduledMessages {
     public List<WaitingMessage> page(Cursor after, int max) {
         TreeMap<Cursor, Long> hashes = new TreeMap<>(ORDER);
         long lastSlot = Long.MAX_VALUE;
-        for (Long2LongOpenHashMap table : index.values()) {
+        for (Long2LongLinkedOpenHashMap table : index.values()) {
             for (Long2LongMap.Entry entry : Long2LongMaps.fastIterable(table)) {
                 long slot = entry.getLongValue();
                 if (slot <= lastSlot && ORDER.compare(cursorOf(entry.getLongKey(), slot), after) > 0) {
