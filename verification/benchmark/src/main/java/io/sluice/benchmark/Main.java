@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
             TransactionBench.class,
             FormsBench.class,
             SharingBench.class,
+            ScheduledBench.class,
             RoundTripBench.class,
             LimitsBench.class,
             IsolationBench.class,
