@@ -5,6 +5,8 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.Connected;
+import io.sluice.protocol.frame.Decided;
+import io.sluice.protocol.frame.DeferredListed;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Frame;
@@ -336,6 +338,8 @@ final class ClientSession {
             case SUBSCRIBED -> answered(((io.sluice.protocol.frame.Subscribed) frame).requestId(), frame);
             case RECEIVED -> answered(((io.sluice.protocol.frame.Received) frame).requestId(), frame);
             case RECEIPTS_SETTLED -> answered(((io.sluice.protocol.frame.ReceiptsSettled) frame).requestId(), frame);
+            case DECIDED -> answered(((Decided) frame).requestId(), frame);
+            case DEFERRED_LISTED -> answered(((DeferredListed) frame).requestId(), frame);
             case REPLIES_OPENED -> answered(((RepliesOpened) frame).requestId(), frame);
             case REPLIED -> replies.replied((Replied) frame);
             case DURABILITY ->

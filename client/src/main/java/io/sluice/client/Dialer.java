@@ -41,6 +41,7 @@ final class Dialer {
             | Features.OVERDUE_ACKS
             | Features.HOLDS
             | Features.DELAYED_ACKS
+            | Features.DEFERRED_MESSAGES
             | Features.SUBSCRIPTION_OPTIONS;
 
     private final Vertx vertx;

@@ -120,6 +120,14 @@ final class Outbox {
         ring[index(next++)] = callback;
     }
 
+    /** The same for a message in wire form. */
+    void appendEncoded(String queue, ByteBuf message, PublishCallback callback) {
+        batchFor(queue, message.readableBytes()).appendEncoded(queue, message);
+        pending++;
+        pendingBytes += message.readableBytes();
+        ring[index(next++)] = callback;
+    }
+
     /** Only when there is room. They travel alone, and the callback is told of them as of one. */
     void append(Transaction.Content content, PublishCallback callback) {
         if (forming != null) {

@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import java.util.ArrayList;
@@ -81,6 +82,12 @@ final class PublishBuffer {
     PublishRejectedException append(
             String queue, Message message, int bodyCrc, int messageBytes, PublishCallback callback) {
         return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, marked(callback, 1)));
+    }
+
+    /** The same for a message in wire form. */
+    @Nullable
+    PublishRejectedException appendEncoded(String queue, ByteBuf message, PublishCallback callback) {
+        return append(1, message.readableBytes(), now -> now.appendEncoded(queue, message, marked(callback, 1)));
     }
 
     /** The same for messages that are stored together or not at all. */

@@ -1,12 +1,19 @@
 package io.sluice.client;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.SendReply;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -62,6 +69,65 @@ public final class Publisher implements AutoCloseable {
             refusal = channel.partitions()
                     .bufferFor(queue, toSend)
                     .append(queue, toSend, MessageWriter.crc(toSend.body()), bytes, callback);
+        }
+        if (refusal != null) {
+            callback.onOutcome(0, refusal);
+        }
+    }
+
+    /**
+     * Publishes a message that enters its queue after the delay, unless it is {@linkplain SluiceClient#cancel cancelled}.
+     *
+     * @return the generated id, once the message is on disk; fails as {@link #publish(String, Message)} does
+     */
+    public CompletableFuture<String> schedule(String queue, Message message, Duration delay) {
+        return defer(queue, message, Deferral.afterDelay(newId(), delay.toMillis()));
+    }
+
+    /** As {@link #schedule(String, Message, Duration)}, at a time of the server's clock. A past time means at once. */
+    public CompletableFuture<String> schedule(String queue, Message message, Instant time) {
+        return defer(queue, message, Deferral.atTime(newId(), time.toEpochMilli()));
+    }
+
+    /**
+     * Publishes a message that enters its queue only when it is {@linkplain SluiceClient#commit committed}.
+     *
+     * @param owner names the {@linkplain SluiceClient#checker checkers} that decide it if this program does not
+     * @return the generated id, once the message is on disk; fails as {@link #publish(String, Message)} does
+     */
+    public CompletableFuture<String> prepare(String queue, Message message, String owner) {
+        return defer(queue, message, Deferral.prepared(newId(), owner, Deferral.DEFAULT_CHECK_AFTER_MS));
+    }
+
+    /**
+     * Schedules or prepares a message under an id of the caller. The deferral can also name a partition, and the time
+     * of the first check.
+     *
+     * @return the id, once the message is on disk; fails with {@code ALREADY_EXISTS} if a message waits under that id
+     */
+    public CompletableFuture<String> defer(String queue, Message message, Deferral deferral) {
+        Pending pending = new Pending();
+        defer(queue, message, deferral, pending);
+        return pending.thenApply(confirmed -> deferral.id());
+    }
+
+    static String newId() {
+        return UUID.randomUUID().toString();
+    }
+
+    /** The message waits in the home group, so it takes the plain name whatever its partition will be. */
+    void defer(String queue, Message message, Deferral deferral, PublishCallback callback) {
+        Message toSend = compressed(message);
+        String problem = deferral.problem();
+        PublishRejectedException refusal = problem == null
+                ? check(queue, toSend, MessageWriter.sizeBytes(toSend) + deferral.sizeBytes())
+                : new PublishRejectedException(ErrorCode.BAD_FRAME, problem, 0);
+        if (refusal == null && !session.has(Features.DEFERRED_MESSAGES)) {
+            refusal = new PublishRejectedException(ErrorCode.UNAVAILABLE, DeferralChannel.UNSUPPORTED, 0);
+        }
+        if (refusal == null) {
+            ByteBuf encoded = Unpooled.wrappedBuffer(deferral.attachTo(MessageWriter.toBuffer(toSend)));
+            refusal = channel.buffer().appendEncoded(queue, encoded, callback);
         }
         if (refusal != null) {
             callback.onOutcome(0, refusal);

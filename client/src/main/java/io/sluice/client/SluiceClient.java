@@ -1,5 +1,7 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,7 @@ public final class SluiceClient implements AutoCloseable {
     private final ClientSession session;
     private final ReceiptChannel receipts;
     private final PullChannel pulls;
+    private final DeferralChannel deferrals;
     private final TransactionPublishers committers = new TransactionPublishers(
             group -> openPublisher(group, PublisherOptions.DEFAULT, OpenProducer.TRANSACTION_PREFIX));
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
@@ -67,9 +71,11 @@ public final class SluiceClient implements AutoCloseable {
         this.session = new ClientSession(options, vertx, loop, callbacks, patience);
         this.receipts = session.receipts();
         this.pulls = new PullChannel(session, receipts);
+        this.deferrals = new DeferralChannel(session);
         session.onLoop(() -> {
             session.register(receipts);
             session.register(pulls);
+            session.register(deferrals);
         });
     }
 
@@ -256,6 +262,88 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
+     * Cancels a message of {@link Publisher#schedule}, whose confirm must have come. The client repeats the request
+     * through lost connections and elections. Dependents run on the client's event loop, and must not block.
+     *
+     * @param queue {@code group/queue}
+     * @return {@code CANCELLED}, {@code TOO_LATE}, or {@code UNKNOWN} if the server knows no such message. Fails with
+     *     {@link SluiceException}
+     */
+    public CompletableFuture<DeferralOutcome> cancel(String queue, String id) {
+        return deferrals.decide(queue, id, Decision.CANCEL);
+    }
+
+    /**
+     * Lets a message of {@link Publisher#prepare} enter its queue. Otherwise as {@link #cancel}.
+     *
+     * @return {@code COMMITTED}, {@code ROLLED_BACK} if that decision came first, or {@code UNKNOWN}
+     */
+    public CompletableFuture<DeferralOutcome> commit(String queue, String id) {
+        return deferrals.decide(queue, id, Decision.COMMIT);
+    }
+
+    /**
+     * Drops a message of {@link Publisher#prepare}. Otherwise as {@link #cancel}.
+     *
+     * @return {@code ROLLED_BACK}, {@code COMMITTED} if that decision came first, or {@code UNKNOWN}
+     */
+    public CompletableFuture<DeferralOutcome> rollBack(String queue, String id) {
+        return deferrals.decide(queue, id, Decision.ROLL_BACK);
+    }
+
+    /**
+     * Lists the scheduled messages of a queue by their due times. Needs the permission to consume the queue.
+     *
+     * @param after empty for the first page, then {@link DeferredMessage.Page#next}
+     */
+    public CompletableFuture<DeferredMessage.Page> listScheduled(String queue, String after, int maxCount) {
+        return deferrals.list(queue, false, after, maxCount);
+    }
+
+    /** As {@link #listScheduled}, for the prepared messages, oldest first. */
+    public CompletableFuture<DeferredMessage.Page> listPrepared(String queue, String after, int maxCount) {
+        return deferrals.list(queue, true, after, maxCount);
+    }
+
+    /**
+     * Starts to decide the overdue prepared messages of an owner in a group.
+     *
+     * @throws SluiceException when the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not answer
+     */
+    public PreparedChecker checker(String group, String owner, PreparedChecker.Callback callback) {
+        requireOtherThread();
+        CompletableFuture<PreparedChecker> starting =
+                checking(group, owner, PreparedChecker.onThread(callbacks, callback));
+        try {
+            return await(starting);
+        } catch (SluiceException e) {
+            // The caller may have been interrupted.
+            var unused = starting.thenAccept(PreparedChecker::close);
+            throw e;
+        }
+    }
+
+    /** Does not block. */
+    CompletableFuture<PreparedChecker> checking(
+            String group,
+            String owner,
+            Function<DeferredMessage, CompletableFuture<PreparedChecker.Verdict>> callback) {
+        PreparedChecker checker = new PreparedChecker(session, deferrals, group, owner, callback);
+        if (closing.get()) {
+            throw ClientSession.closed();
+        }
+        open.add(checker);
+        var unused = checker.closed().thenRun(() -> open.remove(checker));
+        return within(checker.start(), options.connectTimeoutMs(), "the server did not answer a check in " + group)
+                .whenComplete((started, failure) -> {
+                    if (failure != null) {
+                        checker.close();
+                    }
+                })
+                .thenApply(started -> checker);
+    }
+
+    /**
      * Continues with another secret of the same key, after the key was rotated. Publishers and consumers move to a new
      * connection, with all messages that have no outcome yet.
      *
@@ -429,6 +517,7 @@ public final class SluiceClient implements AutoCloseable {
         committers.close();
         try {
             await(receipts.settled(), CLOSE_WAIT_MS, "the server did not answer settlements");
+            await(deferrals.decided(), CLOSE_WAIT_MS, "the server did not answer decisions");
         } catch (SluiceException e) {
             callbacks.error(e);
         }

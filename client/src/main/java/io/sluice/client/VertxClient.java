@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.vertxaccess.VertxRuntime;
@@ -7,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -160,6 +162,50 @@ public final class VertxClient {
         return caller.call(() -> {
             Objects.requireNonNull(address, "address");
             return streams.open(caller, OpenStreams.Kind.SOURCE, opening, DurableAddress::closer);
+        });
+    }
+
+    /** As {@link SluiceClient#cancel}. */
+    public Future<DeferralOutcome> cancel(String queue, String id) {
+        return CallerContext.of(vertx).call(() -> client.cancel(queue, id));
+    }
+
+    /** As {@link SluiceClient#commit}. */
+    public Future<DeferralOutcome> commit(String queue, String id) {
+        return CallerContext.of(vertx).call(() -> client.commit(queue, id));
+    }
+
+    /** As {@link SluiceClient#rollBack}. */
+    public Future<DeferralOutcome> rollBack(String queue, String id) {
+        return CallerContext.of(vertx).call(() -> client.rollBack(queue, id));
+    }
+
+    /** As {@link SluiceClient#listScheduled}. */
+    public Future<DeferredMessage.Page> listScheduled(String queue, String after, int maxCount) {
+        return CallerContext.of(vertx).call(() -> client.listScheduled(queue, after, maxCount));
+    }
+
+    /** As {@link SluiceClient#listPrepared}. */
+    public Future<DeferredMessage.Page> listPrepared(String queue, String after, int maxCount) {
+        return CallerContext.of(vertx).call(() -> client.listPrepared(queue, after, maxCount));
+    }
+
+    /**
+     * As {@link SluiceClient#checker}. The callback runs on the caller's context, and must not block. A failed future
+     * counts as {@code UNKNOWN}.
+     */
+    public Future<PreparedChecker> checker(
+            String group, String owner, Function<DeferredMessage, Future<PreparedChecker.Verdict>> callback) {
+        CallerContext caller = CallerContext.of(vertx);
+        CallerContext root = caller.root();
+        return caller.call(() -> {
+            Objects.requireNonNull(callback, "callback");
+            return streams.open(
+                    caller,
+                    OpenStreams.Kind.SOURCE,
+                    () -> client.checking(
+                            group, owner, message -> root.duplicate().submit(() -> callback.apply(message))),
+                    PreparedChecker::closer);
         });
     }
 

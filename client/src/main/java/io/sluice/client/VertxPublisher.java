@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Interchange;
 import io.sluice.protocol.Message;
 import io.vertx.core.Context;
@@ -7,6 +8,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.WriteStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +71,31 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         return confirmed(() -> message);
     }
 
+    /** As {@link Publisher#schedule(String, Message, Duration)}. */
+    public Future<String> schedule(Message message, Duration delay) {
+        return defer(message, Deferral.afterDelay(Publisher.newId(), delay.toMillis()));
+    }
+
+    /** As {@link Publisher#schedule(String, Message, Instant)}. */
+    public Future<String> schedule(Message message, Instant time) {
+        return defer(message, Deferral.atTime(Publisher.newId(), time.toEpochMilli()));
+    }
+
+    /** As {@link Publisher#prepare}. */
+    public Future<String> prepare(Message message, String owner) {
+        return defer(message, Deferral.prepared(Publisher.newId(), owner, Deferral.DEFAULT_CHECK_AFTER_MS));
+    }
+
+    /** As {@link Publisher#defer(String, Message, Deferral)}. */
+    public Future<String> defer(Message message, Deferral deferral) {
+        return confirmed(() -> message, deferral).map(deferral.id());
+    }
+
     private Future<Confirmation> confirmed(Supplier<Message> message) {
+        return confirmed(message, null);
+    }
+
+    private Future<Confirmation> confirmed(Supplier<Message> message, @Nullable Deferral deferral) {
         CompletableFuture<Confirmation> outcome = new CompletableFuture<>();
         // Before the write is queued, so that futures complete in the order of the outcomes.
         Future<Confirmation> future = CallerContext.of(vertx).call(() -> outcome);
@@ -78,7 +105,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
             }
         });
         try {
-            writes.add(message.get(), (sequence, rejection) -> {
+            writes.add(message.get(), deferral, (sequence, rejection) -> {
                 if (rejection == null) {
                     outcome.complete(new Confirmation(sequence));
                 } else {

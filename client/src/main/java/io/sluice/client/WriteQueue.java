@@ -1,5 +1,6 @@
 package io.sluice.client;
 
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
@@ -46,6 +47,7 @@ final class WriteQueue {
     private final class Write implements PublishCallback {
         final PublishCallback outcome;
         final int sizeBytes;
+        final @Nullable Deferral deferral;
         /** Null once the publisher has taken it. */
         @Nullable
         Message message;
@@ -53,7 +55,8 @@ final class WriteQueue {
         boolean offering;
         boolean noRoom;
 
-        Write(Message message, PublishCallback outcome) {
+        Write(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
+            this.deferral = deferral;
             this.message = message;
             this.outcome = outcome;
             this.sizeBytes = MessageWriter.sizeBytes(message);
@@ -63,7 +66,11 @@ final class WriteQueue {
         boolean offer() {
             offering = true;
             noRoom = false;
-            publisher.publish(queue, Objects.requireNonNull(message), this);
+            if (deferral == null) {
+                publisher.publish(queue, Objects.requireNonNull(message), this);
+            } else {
+                publisher.defer(queue, Objects.requireNonNull(message), deferral, this);
+            }
             offering = false;
             message = noRoom ? message : null;
             return !noRoom;
@@ -96,7 +103,7 @@ final class WriteQueue {
         /** As {@link WriteQueue#add}, also if the queue was closed meanwhile. */
         void add(Message message, PublishCallback outcome) {
             synchronized (WriteQueue.this) {
-                take(message, outcome);
+                take(message, null, outcome);
                 end(null);
             }
         }
@@ -127,16 +134,16 @@ final class WriteQueue {
     }
 
     /** @param outcome is told once, under this queue's lock, and must not block */
-    synchronized void add(Message message, PublishCallback outcome) {
+    synchronized void add(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
         if (closed) {
             outcome.onOutcome(0, closedAlready());
         } else {
-            take(message, outcome);
+            take(message, deferral, outcome);
         }
     }
 
-    private void take(Message message, PublishCallback outcome) {
-        Write write = new Write(message, outcome);
+    private void take(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
+        Write write = new Write(message, deferral, outcome);
         count++;
         bytes += write.sizeBytes;
         if (waitingBytes >= MAX_WAITING_BYTES) {

@@ -17,18 +17,23 @@ import io.sluice.protocol.frame.Browsed;
 import io.sluice.protocol.frame.CancelReceive;
 import io.sluice.protocol.frame.ChangePresence;
 import io.sluice.protocol.frame.ChangeRouting;
+import io.sluice.protocol.frame.CheckPrepared;
 import io.sluice.protocol.frame.Claim;
 import io.sluice.protocol.frame.Claimed;
 import io.sluice.protocol.frame.Close;
 import io.sluice.protocol.frame.CloseProducer;
 import io.sluice.protocol.frame.Confirm;
 import io.sluice.protocol.frame.Connect;
+import io.sluice.protocol.frame.Decide;
+import io.sluice.protocol.frame.Decided;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.DeferredListed;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.FlushAcks;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.Heartbeat;
+import io.sluice.protocol.frame.ListDeferred;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.OpenReplies;
@@ -53,8 +58,10 @@ import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.protocol.frame.Unrouted;
 import io.sluice.protocol.frame.Unsubscribe;
+import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +118,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                     .onFailure(cause -> refuse(reply.requestId(), cause));
         } else if (frame instanceof Close) {
             connection.logOut();
-        } else if (!read(frame) && !manage(frame)) {
+        } else if (!read(frame) && !manage(frame) && !serveDeferred(frame)) {
             connection.broken(frame.type() + " is not for this side or not for this moment");
         }
     }
@@ -188,6 +195,36 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
                         it.ordersByKey(),
                         it.bounds(),
                         it.lasting()));
+    }
+
+    private boolean serveDeferred(Frame frame) {
+        if (frame instanceof Decide it) {
+            int id = it.requestId();
+            ask(id, ops -> ops.decide(it.queue(), it.id(), it.decision()), outcome -> new Decided(id, outcome));
+        } else if (frame instanceof ListDeferred it) {
+            ask(
+                    it.requestId(),
+                    ops -> ops.listDeferred(it.queue(), it.prepared(), it.after(), Math.max(1, it.maxMessages())),
+                    page -> listed(it.requestId(), page.next().toText(), page.items()));
+        } else if (frame instanceof CheckPrepared it) {
+            ask(
+                    it.requestId(),
+                    ops -> ops.checkPrepared(it.group(), it.owner(), Math.max(1, it.maxMessages())),
+                    overdue -> listed(it.requestId(), "", overdue));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private static Frame listed(int id, String next, List<DeferredPage.Item> items) {
+        return new DeferredListed(
+                id,
+                next,
+                items.stream()
+                        .map(it -> new DeferredListed.Item(
+                                it.queue(), it.storedMs(), it.dueMs(), it.checkCount(), it.parked(), it.content()))
+                        .toList());
     }
 
     private boolean manage(Frame frame) {

@@ -6,6 +6,7 @@ import io.sluice.protocol.NarrowMessages;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.frame.Browsed;
 import io.sluice.protocol.frame.Declared;
+import io.sluice.protocol.frame.DeferredListed;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Features;
 import io.sluice.protocol.frame.Frame;
@@ -37,6 +38,11 @@ final class NarrowFrames {
             return new Received(received.requestId(), of(received.items()), received.partition());
         } else if (frame instanceof Browsed browsed) {
             return new Browsed(browsed.requestId(), browsed.next(), of(browsed.items()));
+        } else if (frame instanceof DeferredListed page) {
+            return new DeferredListed(
+                    page.requestId(),
+                    page.next(),
+                    page.items().stream().map(NarrowFrames::of).toList());
         } else if (frame instanceof Replied reply) {
             return new Replied(reply.number(), NarrowMessages.of(reply.messages()));
         } else if (frame instanceof Declared queue) {
@@ -71,5 +77,10 @@ final class NarrowFrames {
                         item.offset(),
                         item.failureCount()))
                 .toList();
+    }
+
+    private static DeferredListed.Item of(DeferredListed.Item it) {
+        return new DeferredListed.Item(
+                it.queue(), it.storedMs(), it.dueMs(), it.checkCount(), it.parked(), NarrowMessages.of(it.message()));
     }
 }

@@ -29,6 +29,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,10 @@ import org.jspecify.annotations.Nullable;
 final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private static final String PATH = "/messages/";
-    private static final List<String> OPS = List.of("publish", "transaction", "receive", "settle", "request", "reply");
+    private static final List<String> OPS = Stream.concat(
+                    Stream.of("publish", "transaction", "receive", "settle", "request", "reply"),
+                    JsonDeferrals.OPS.stream())
+            .toList();
     private static final int DEFAULT_TIMEOUT_MS = 5_000;
     private static final int MAX_REPLIES = 1_000;
     private static final int MAX_REPLY_BYTES = 1 << 20;
@@ -117,7 +121,8 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
             case "receive" -> new JsonPulls(connection, this).receive(fields);
             case "settle" -> new JsonPulls(connection, this).settle(fields);
             case "request" -> ask(fields);
-            default -> JsonRequests.reply(fields, connection, this, true);
+            case "reply" -> JsonRequests.reply(fields, connection, this, true);
+            default -> new JsonDeferrals(connection, this, new JsonPublishes(publishers)).serve(op(request), fields);
         }
         String problem = fields.problem();
         if (problem != null) {

@@ -3,6 +3,7 @@ package io.sluice.gateway.json;
 import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.HeldPublishers.ProducerName;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.Names;
@@ -16,10 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** The ops {@code publish} and {@code transaction}. <em>Confined to:</em> the connection's event loop. */
 record JsonPublishes(HeldPublishers publishers) {
     void publish(JsonFields fields, Message message) {
+        publish(fields, message, null);
+    }
+
+    void publish(JsonFields fields, Message message, @Nullable Deferral deferral) {
         QueueAddress queue = address(fields);
         fields.check(MessageWriter.problem(message));
         if (fields.problem() == null && queue != null) {
-            submit(fields, queue.group(), queue.queue(), MessageWriter.toBuffer(message), null);
+            ByteBuffer bytes = MessageWriter.toBuffer(message);
+            submit(fields, queue.group(), queue.queue(), deferral == null ? bytes : deferral.attachTo(bytes), null);
         }
     }
 

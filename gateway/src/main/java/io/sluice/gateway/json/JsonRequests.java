@@ -128,11 +128,18 @@ final class JsonRequests implements WireReceiver {
             case "reply" -> reply(fields, connection, link, false);
             case "heartbeat" -> heartbeat(fields);
             case "close" -> connection.logOut();
-            default ->
-                fields.fail("there is no such op; there are connect, openProducer, publish, transaction,"
-                        + " closeProducer, subscribe, setPrefetch,"
-                        + " resumeConsumer, ack, nack, unsubscribe, receive, cancelReceive, settleReceipts, heartbeat"
-                        + ", openReplies, reply and close");
+            default -> serveOther(op, fields);
+        }
+    }
+
+    private void serveOther(String op, JsonFields fields) {
+        if (JsonDeferrals.OPS.contains(op)) {
+            new JsonDeferrals(connection, link, publishes).serve(op, fields);
+        } else {
+            fields.fail("there is no such op; there are connect, openProducer, publish, transaction,"
+                    + " closeProducer, subscribe, setPrefetch,"
+                    + " resumeConsumer, ack, nack, unsubscribe, receive, cancelReceive, settleReceipts, heartbeat, "
+                    + String.join(", ", JsonDeferrals.OPS) + ", openReplies, reply and close");
         }
     }
 
@@ -149,6 +156,7 @@ final class JsonRequests implements WireReceiver {
         int heartbeatMs = (int) fields.number("heartbeatMs", 0, 0, Integer.MAX_VALUE);
         long features = (resumable ? Features.SETTLED : 0)
                 | Features.REPLIES
+                | Features.DEFERRED_MESSAGES
                 | (fields.flag("durability", false) ? Features.DURABILITY : 0)
                 | (fields.flag("partitions", false) ? Features.PARTITIONS : 0)
                 | (fields.flag("ackOverdue", false) ? Features.OVERDUE_ACKS : 0)

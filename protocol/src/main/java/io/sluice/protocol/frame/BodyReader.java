@@ -105,6 +105,17 @@ final class BodyReader {
         return take(field, 8) ? in.getLong(at - 8) : 0;
     }
 
+    /** Reads a u8 that is the ordinal of one of the values. */
+    <E extends Enum<E>> E ordinal(String field, E[] values) {
+        int ordinal = u8(field);
+        if (ordinal >= values.length) {
+            at--;
+            fail(field + " is " + ordinal + ", allowed are 0 to " + (values.length - 1));
+            return values[0];
+        }
+        return values[ordinal];
+    }
+
     ErrorCode code() {
         return ErrorCode.ofWire(u8("code"));
     }

@@ -44,6 +44,12 @@ public final class Features {
     /** The server may delay acks by a tenth of a second to log them together, and takes {@link FlushAcks}. */
     public static final long DELAYED_ACKS = 1 << 28;
 
+    /**
+     * The server takes messages with a {@link io.sluice.protocol.Deferral}, {@link Decide}, {@link ListDeferred} and
+     * {@link CheckPrepared}.
+     */
+    public static final long DEFERRED_MESSAGES = 1 << 29;
+
     /** The bits that each format version brought, from version 1 on. */
     private static final long[] BROUGHT = {
         SETTLED | LZ4,
@@ -51,7 +57,7 @@ public final class Features {
         REPLIES | DURABILITY | SUBSCRIPTION_OPTIONS | TRANSACTIONS | EXCHANGES | PRESENCES,
         WIDE_MESSAGES | PARTITIONS | LEADER_HINTS,
         0,
-        HOLDS | OVERDUE_ACKS | DELAYED_ACKS
+        HOLDS | OVERDUE_ACKS | DELAYED_ACKS | DEFERRED_MESSAGES
     };
 
     private Features() {}

@@ -61,7 +61,13 @@ public enum FrameType {
     HELD(98, Sender.SERVER, Held::read),
     ACK_OVERDUE(99, Sender.SERVER, AckOverdue::read),
 
-    FLUSH_ACKS(31, Sender.CLIENT, FlushAcks::read);
+    FLUSH_ACKS(31, Sender.CLIENT, FlushAcks::read),
+
+    DECIDE(32, Sender.CLIENT, Decide::read),
+    LIST_DEFERRED(33, Sender.CLIENT, ListDeferred::read),
+    CHECK_PREPARED(34, Sender.CLIENT, CheckPrepared::read),
+    DECIDED(100, Sender.SERVER, Decided::read),
+    DEFERRED_LISTED(101, Sender.SERVER, DeferredListed::read);
 
     /** A peer that does not know a type with this bit set skips the frame; any other unknown type is an error. */
     public static final int SKIPPABLE = 0x80;

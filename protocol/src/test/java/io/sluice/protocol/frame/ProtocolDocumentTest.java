@@ -62,13 +62,22 @@ class ProtocolDocumentTest {
     void statesTheFlagsAndLimitsOfMessages() {
         assertThat(rows("^ {4}\\[flags (\\d+) +(\\w+)"))
                 .isEqualTo(Map.of(
-                        String.valueOf(MessageFormat.HAS_KEY), "key",
-                        String.valueOf(MessageFormat.HAS_HEADERS), "headers",
-                        String.valueOf(MessageFormat.HAS_TTL), "ttlMs",
-                        String.valueOf(MessageFormat.HAS_DELAY), "delayMs",
-                        String.valueOf(MessageFormat.HAS_PRIORITY), "priority",
-                        String.valueOf(MessageFormat.COMPRESSED_LZ4), "LZ4",
-                        String.valueOf(MessageFormat.HAS_ORIGIN), "origin"));
+                        String.valueOf(MessageFormat.HAS_KEY),
+                        "key",
+                        String.valueOf(MessageFormat.HAS_HEADERS),
+                        "headers",
+                        String.valueOf(MessageFormat.HAS_TTL),
+                        "ttlMs",
+                        String.valueOf(MessageFormat.HAS_DELAY),
+                        "delayMs",
+                        String.valueOf(MessageFormat.HAS_PRIORITY),
+                        "priority",
+                        String.valueOf(MessageFormat.COMPRESSED_LZ4),
+                        "LZ4",
+                        String.valueOf(MessageFormat.HAS_ORIGIN),
+                        "origin",
+                        String.valueOf(MessageFormat.HAS_DEFERRAL),
+                        "deferral"));
         assertThat(text)
                 .contains(String.format(java.util.Locale.ROOT, "(1–%,d)", MessageValidator.MAX_KEY_BYTES))
                 .contains(String.format(java.util.Locale.ROOT, "(at most %,d)", MessageValidator.MAX_HEADERS_BYTES))

@@ -4,7 +4,10 @@ import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueSpec;
@@ -74,8 +77,24 @@ final class SampleFrames {
                         new RoutingChange.Bind(
                                 new BindingSpec(text(), text(), random.nextBoolean(), text(), Map.of(text(), text()))));
             case HEARTBEAT -> new Heartbeat();
+            case DECIDE, LIST_DEFERRED, CHECK_PREPARED, DECIDED, DEFERRED_LISTED -> ofDeferral(type);
             default -> ofServer(type);
         };
+    }
+
+    private Frame ofDeferral(FrameType type) {
+        return switch (type) {
+            case DECIDE -> new Decide(u31(), Decision.values()[random.nextInt(3)], text(), text());
+            case LIST_DEFERRED -> new ListDeferred(u31(), random.nextBoolean(), u31(), text(), text());
+            case CHECK_PREPARED -> new CheckPrepared(u31(), u31(), text(), text());
+            case DECIDED -> new Decided(u31(), DeferralOutcome.values()[random.nextInt(5)]);
+            default -> new DeferredListed(u31(), text(), List.of(deferred(), deferred()));
+        };
+    }
+
+    private DeferredListed.Item deferred() {
+        ByteBuffer message = Deferral.prepared(text(), text(), u31()).attachTo(messages(1));
+        return new DeferredListed.Item(text(), u63(), u63(), u31(), random.nextBoolean(), message);
     }
 
     private Frame ofPresence(FrameType type) {

@@ -1,0 +1,245 @@
+package io.sluice.client;
+
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.MessageReader;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.frame.CheckPrepared;
+import io.sluice.protocol.frame.Decide;
+import io.sluice.protocol.frame.Decided;
+import io.sluice.protocol.frame.DeferredListed;
+import io.sluice.protocol.frame.Failure;
+import io.sluice.protocol.frame.Features;
+import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.ListDeferred;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a client's decisions, lists and checks of scheduled and prepared messages. It repeats each request after a
+ * lost connection or a retryable refusal, until the request has a response, its future is cancelled, or the client
+ * ends. That is safe, since a repeated decision gets the outcome of the first.
+ *
+ * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
+ */
+final class DeferralChannel implements Channel {
+    static final String UNSUPPORTED = ClientSession.unsupported("scheduled and prepared messages");
+
+    /** Further requests wait here, since the server limits the open requests of a connection. */
+    private static final int MAX_SENT_COUNT = 1_024;
+
+    private static final long MIN_RETRY_MS = 50;
+    private static final long MAX_RETRY_MS = 1_000;
+
+    private final ClientSession session;
+    private final Deque<Request<?>> waiting = new ArrayDeque<>();
+    private final Set<Request<?>> sent = new LinkedHashSet<>();
+    /** The futures of all requests without an outcome. Safe for any thread. */
+    private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+    /** Those of decisions. Safe for any thread. */
+    private final Set<CompletableFuture<?>> decisions = ConcurrentHashMap.newKeySet();
+
+    private @Nullable Link link;
+    private volatile @Nullable SluiceException end;
+
+    private record Request<T>(
+            Function<Integer, Frame> frame,
+            Function<Frame, T> reader,
+            CompletableFuture<T> outcome,
+            JitteredBackoff backoff) {
+        void complete(Frame response) {
+            try {
+                outcome.complete(reader.apply(response));
+            } catch (DamagedBodyException e) {
+                outcome.completeExceptionally(e);
+            }
+        }
+    }
+
+    DeferralChannel(ClientSession session) {
+        this.session = session;
+    }
+
+    /** @throws IllegalArgumentException if the text cannot be an id or an owner */
+    static void requireName(String what, String text) {
+        String problem = Deferral.nameProblem(what, text);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    /** Any thread. */
+    CompletableFuture<DeferralOutcome> decide(String queue, String id, Decision decision) {
+        String address = QueueAddress.of(queue).toString();
+        requireName("id", id);
+        return track(
+                decisions,
+                ask(number -> new Decide(number, decision, address, id), frame -> ((Decided) frame).outcome()));
+    }
+
+    /** Any thread. */
+    CompletableFuture<DeferredMessage.Page> list(String queue, boolean prepared, String after, int maxCount) {
+        QueueAddress address = QueueAddress.of(queue);
+        if (maxCount < 1) {
+            throw new IllegalArgumentException("maxCount: must be at least 1, is " + maxCount);
+        } else if (after.length() > Deferral.MAX_NAME_BYTES) {
+            throw new IllegalArgumentException("after: must be empty, or the value of next in a page");
+        }
+        String group = Partitions.home(address.group());
+        return ask(number -> new ListDeferred(number, prepared, maxCount, address.toString(), after), frame -> {
+            DeferredListed page = (DeferredListed) frame;
+            return new DeferredMessage.Page(
+                    page.items().stream().map(item -> read(group, item)).toList(), page.next());
+        });
+    }
+
+    /** Any thread. A message whose body cannot be read is reported and left out, so that it does not block others. */
+    CompletableFuture<List<DeferredMessage>> check(String group, String owner, int maxCount) {
+        return ask(number -> new CheckPrepared(number, maxCount, group, owner), frame -> {
+            List<DeferredMessage> overdue = new ArrayList<>();
+            for (DeferredListed.Item item : ((DeferredListed) frame).items()) {
+                try {
+                    overdue.add(read(group, item));
+                } catch (DamagedBodyException e) {
+                    session.callbacks().error(e);
+                }
+            }
+            return overdue;
+        });
+    }
+
+    private DeferredMessage read(String group, DeferredListed.Item item) {
+        ByteBuffer message = item.message();
+        int at = message.position();
+        int flags = MessageFormat.flags(message, at);
+        Deferral deferral = Objects.requireNonNull(Deferral.of(message, at));
+        byte[] body = MessageReader.body(message, at);
+        if ((flags & MessageFormat.COMPRESSED_LZ4) != 0) {
+            body = BodyCodec.decompress(
+                    body,
+                    MessageFormat.uncompressedBytes(message, at),
+                    session.options().maxBodyBytes());
+        }
+        return new DeferredMessage(
+                group + "/" + item.queue(),
+                deferral.id(),
+                deferral.owner(),
+                body,
+                (flags & MessageFormat.HAS_KEY) == 0 ? "" : MessageFormat.key(message, at),
+                MessageReader.headers(message, at),
+                item.storedMs(),
+                item.dueMs(),
+                item.checkCount(),
+                item.parked());
+    }
+
+    /** Any thread. */
+    boolean hasEnded() {
+        return end != null;
+    }
+
+    /** Any thread: done when the decisions made so far have their outcomes. Never fails. */
+    CompletableFuture<Void> decided() {
+        return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(toldElsewhere -> null);
+    }
+
+    private <T> CompletableFuture<T> ask(Function<Integer, Frame> frame, Function<Frame, T> reader) {
+        JitteredBackoff backoff = new JitteredBackoff(MIN_RETRY_MS, MAX_RETRY_MS, Math::random);
+        Request<T> request = new Request<>(frame, reader, track(open, new CompletableFuture<>()), backoff);
+        SluiceException reason = end;
+        if (reason == null) {
+            session.onLoop(() -> add(request));
+        } else {
+            request.outcome.completeExceptionally(reason);
+        }
+        return request.outcome;
+    }
+
+    private static <T> CompletableFuture<T> track(Set<CompletableFuture<?>> set, CompletableFuture<T> outcome) {
+        set.add(outcome);
+        var unused = outcome.whenComplete((value, failure) -> set.remove(outcome));
+        return outcome;
+    }
+
+    private void add(Request<?> request) {
+        waiting.add(request);
+        send();
+    }
+
+    private void send() {
+        while (link != null && sent.size() < MAX_SENT_COUNT && !waiting.isEmpty()) {
+            Request<?> request = waiting.remove();
+            if (!session.has(Features.DEFERRED_MESSAGES)) {
+                request.outcome.completeExceptionally(new SluiceException(ErrorCode.UNAVAILABLE, UNSUPPORTED));
+            } else if (!request.outcome.isDone()) {
+                sent.add(request);
+                session.request(
+                        link,
+                        new PendingRequest(frame -> answered(request, frame), refusal -> refused(request, refusal)),
+                        request.frame);
+            }
+        }
+    }
+
+    private void answered(Request<?> request, Frame response) {
+        sent.remove(request);
+        request.complete(response);
+        send();
+    }
+
+    /** A request that waits for its repeat keeps its place among the sent ones, which limits the rate of repeats. */
+    private void refused(Request<?> request, Failure refusal) {
+        if (refusal.code().retryable()) {
+            Link on = link;
+            session.later(Math.max(request.backoff.nextMs(), refusal.retryAfterMs()), () -> {
+                if (link == on && sent.remove(request)) {
+                    add(request);
+                }
+            });
+        } else {
+            sent.remove(request);
+            request.outcome.completeExceptionally(new SluiceException(refusal.code(), refusal.message()));
+            send();
+        }
+    }
+
+    @Override
+    public void connected(Link newLink) {
+        link = newLink;
+        send();
+    }
+
+    @Override
+    public void disconnected() {
+        link = null;
+        List<Request<?>> unanswered = new ArrayList<>(sent);
+        for (int i = unanswered.size() - 1; i >= 0; i--) {
+            waiting.addFirst(unanswered.get(i));
+        }
+        sent.clear();
+    }
+
+    @Override
+    public void ended(SluiceException reason) {
+        end = reason;
+        link = null;
+        waiting.clear();
+        sent.clear();
+        open.forEach(outcome -> outcome.completeExceptionally(reason));
+    }
+}

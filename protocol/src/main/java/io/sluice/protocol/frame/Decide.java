@@ -1,0 +1,34 @@
+package io.sluice.protocol.frame;
+
+import io.netty.buffer.ByteBuf;
+import io.sluice.protocol.Decision;
+
+/**
+ * Client: cancels a scheduled message, or commits or rolls back a prepared one. The response is {@link Decided} or
+ * {@link Failure}.
+ *
+ * @param queue {@code group/queue}
+ */
+public record Decide(int requestId, Decision decision, String queue, String id) implements Frame {
+    static Frame read(BodyReader in) {
+        return new Decide(
+                in.u32("requestId"), in.ordinal("decision", Decision.values()), in.string("queue"), in.string("id"));
+    }
+
+    @Override
+    public long neededFeatures() {
+        return Features.DEFERRED_MESSAGES;
+    }
+
+    @Override
+    public FrameType type() {
+        return FrameType.DECIDE;
+    }
+
+    @Override
+    public void writeBody(ByteBuf out) {
+        out.writeInt(requestId).writeByte(decision.ordinal());
+        BodyWriter.string(out, queue);
+        BodyWriter.string(out, id);
+    }
+}
