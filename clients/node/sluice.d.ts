@@ -219,6 +219,64 @@ export interface Transaction {
   publish?: (Omit<PublishOptions, "overRate" | "mandatory" | "timeoutMs"> & { queue: string; body: Body })[];
 }
 
+export interface DeferOptions extends Omit<PublishOptions, "mandatory"> {
+  /**
+   * 1 to 255 bytes; generated if not given. While a message waits under this id, another one fails with
+   * `ALREADY_EXISTS`.
+   */
+  id?: string;
+  /** The partition that the message enters. If not given, its key decides. */
+  partition?: number;
+}
+
+/** A delay, or a time by the server's clock: a Date or milliseconds since 1970. A past time means at once. */
+export type ScheduleOptions = DeferOptions & ({ afterMs: number; at?: never } | { at: Date | number; afterMs?: never });
+
+export interface PrepareOptions extends DeferOptions {
+  /** Names the checkers that decide the message if this program does not. */
+  owner: string;
+  /** When a checker is first asked, 6,000 if not given. */
+  checkAfterMs?: number;
+}
+
+/** A scheduled or prepared message that waits outside its queue. */
+export interface DeferredMessage
+  extends Pick<Message, "queue" | "key" | "headers" | "priority" | "text" | "bytes" | "json"> {
+  readonly id: string;
+  /** When it was scheduled or prepared. */
+  readonly storedMs: number;
+  /** When it enters its queue if it is scheduled; when its owner is asked if it is prepared. */
+  readonly dueMs: number;
+  /** Of a prepared message. */
+  readonly owner?: string;
+  /** Of a prepared message: how often its owner was asked before. */
+  readonly checkCount?: number;
+  /** Of a prepared message: whether no owner is asked any more. It can still be committed or rolled back. */
+  readonly parked?: boolean;
+}
+
+export interface ListOptions {
+  /** The `next` of the previous page. */
+  after?: string;
+  /** 100 if not given, at most 1,000. */
+  maxMessages?: number;
+}
+
+export interface DeferredPage {
+  /** It may have fewer messages than were requested, or none, and still not be the last page. */
+  messages: DeferredMessage[];
+  /** Empty after the last page. */
+  next: string;
+}
+
+/** Answer `rollBack` only if the local transaction can no longer commit. After `unknown`, a checker is asked again. */
+export type Verdict = "commit" | "rollBack" | "unknown";
+
+export interface Checker {
+  /** Starts no further callback. The verdict of a running one is still sent, if the client is open by then. */
+  close(): void;
+}
+
 export interface Client {
   /**
    * Publishes a message to `group/queue`. The promise is fulfilled with the message's number once it is on disk.
@@ -227,6 +285,32 @@ export interface Client {
    * and nothing stored twice as long as this client exists.
    */
   publish(queue: string, body: Body, options?: PublishOptions): Promise<number>;
+  /** Publishes a message that enters its queue later, unless it is cancelled. Gives its id once it is on disk. */
+  schedule(queue: string, body: Body, options: ScheduleOptions): Promise<string>;
+  /** Publishes a message that enters its queue only when it is committed. Gives its id once it is on disk. */
+  prepare(queue: string, body: Body, options: PrepareOptions): Promise<string>;
+  /**
+   * Cancels a scheduled message, whose confirm must have come. `unknown` means that the server knows no such message.
+   * Decisions are repeated through lost connections and elections, until the client is closed.
+   */
+  cancel(queue: string, id: string): Promise<"cancelled" | "too-late" | "unknown">;
+  /** Lets a prepared message enter its queue. The first decision wins, and a later one gets its outcome. */
+  commit(queue: string, id: string): Promise<"committed" | "rolled-back" | "unknown">;
+  /** Drops a prepared message, unless it was committed before. */
+  rollBack(queue: string, id: string): Promise<"committed" | "rolled-back" | "unknown">;
+  /** Lists scheduled messages by their due times. Needs the permission to consume the queue. */
+  listScheduled(queue: string, options?: ListOptions): Promise<DeferredPage>;
+  /** Lists prepared messages, oldest first. Needs the permission to consume the queue. */
+  listPrepared(queue: string, options?: ListOptions): Promise<DeferredPage>;
+  /**
+   * Decides the overdue messages that this API key has prepared in the group under this owner, one at a time. If the
+   * callback throws, `onError` is told, and that counts as `unknown`. The checker ends with the client.
+   */
+  checker(
+    group: string,
+    owner: string,
+    callback: (message: DeferredMessage) => Verdict | Promise<Verdict>,
+  ): Promise<Checker>;
   /** Publishes a request. Fulfilled with the first reply; fails with the code `TIMEOUT` if none comes in time. */
   request(queue: string, body: Body, options?: RequestOptions): Promise<Reply>;
   /** Fulfilled with `count` replies (10,000 if not given), or with fewer or none when the time is over. */

@@ -22,6 +22,10 @@ const SUBSCRIPTION_OPTIONS = 4;
 const PARTITIONS = 1 << 24;
 /** Feature bit of servers that say `held`, and keep leases. */
 const HOLDS = 1 << 26;
+/** Feature bit of servers that know scheduled and prepared messages. */
+const DEFERRED_MESSAGES = 1 << 29;
+/** How often a checker asks for overdue messages while there are none. */
+const CHECK_POLL_MS = 2_000;
 /** How long one `held` counts. The server repeats it each second. */
 const HELD_MS = 2_000;
 /** Without progress, a wait ends after this time even if the server holds it back. */
@@ -74,6 +78,8 @@ const MAX_HEADERS = 64;
 const MAX_HEADERS_BYTES = 16_384;
 const MAX_TEXT_BYTES = 16_384;
 const MAX_BATCH = 1_024;
+const MAX_ID_BYTES = 255;
+const MAX_LISTED = 1_000;
 const MAX_TOLD_DELIVERIES = 1_024;
 const TOLD_DELIVERY_BYTES = 100;
 const MAX_PREFETCH = 2 ** 31 - 1;
@@ -103,6 +109,16 @@ const REPLY_OPTIONS = { key: messageKey, headers: messageHeaders };
 const MESSAGE_OPTIONS = { ...REPLY_OPTIONS, ttlMs: lifetime, delayMs: duration, priority: whole(0, 9) };
 const PUBLISH_OPTIONS = { ...MESSAGE_OPTIONS, overRate: oneOf("pace", "reject"), mandatory: flag, timeoutMs: period() };
 const REQUEST_OPTIONS = { ...PUBLISH_OPTIONS, timeoutMs: period(DAY_MS), count: amount(1, MAX_REPLIES) };
+const DEFER_OPTIONS = {
+  ...MESSAGE_OPTIONS,
+  overRate: PUBLISH_OPTIONS.overRate,
+  timeoutMs: period(),
+  id: deferralName,
+  partition: whole(0, 2 ** 15 - 1),
+};
+const SCHEDULE_OPTIONS = { ...DEFER_OPTIONS, afterMs: duration, at: dueTime };
+const PREPARE_OPTIONS = { ...DEFER_OPTIONS, owner: deferralName, checkAfterMs: duration };
+const LIST_OPTIONS = { after: text, maxMessages: whole(1, MAX_LISTED) };
 const SOURCE_OPTIONS = { subscription: text, filter: text, where: text, start: position, expireAfterMs: lifetime };
 const LOOP_OPTIONS = {
   ...SOURCE_OPTIONS,
@@ -209,6 +225,7 @@ class Client {
     this.waiters = new Set();
     this.requests = new Requests(this);
     this.pulls = new Pulls(this);
+    this.deferrals = new Deferrals(this);
     this.durabilities = new Map();
     this.patience = new Patience(this);
     /** The last message that `close` waits for, once the program has finished its work; and the last such outcome. */
@@ -281,6 +298,49 @@ class Client {
     }
   }
 
+  /** Publishes a message that enters its queue later, unless it is cancelled. Fulfilled with its id. */
+  async schedule(queue, body, options) {
+    const { at, ...rest } = checked("schedule", options, SCHEDULE_OPTIONS);
+    if ((at === undefined) === (rest.afterMs === undefined)) {
+      throw mistake(TypeError, "schedule needs either afterMs (a delay) or at (a time)");
+    }
+    return this.deferrals.publish("schedule", queue, body, { ...rest, atMs: at });
+  }
+
+  /** Publishes a message that enters its queue only when it is committed. Fulfilled with its id. */
+  async prepare(queue, body, options) {
+    const known = checked("prepare", options, PREPARE_OPTIONS);
+    return this.deferrals.publish("prepare", queue, body, { ...known, owner: deferralName("owner", known.owner) });
+  }
+
+  async cancel(queue, id) {
+    return this.deferrals.decide("cancel", queue, id);
+  }
+
+  async commit(queue, id) {
+    return this.deferrals.decide("commit", queue, id);
+  }
+
+  async rollBack(queue, id) {
+    return this.deferrals.decide("rollBack", queue, id);
+  }
+
+  async listScheduled(queue, options) {
+    return this.deferrals.list("listScheduled", queue, options);
+  }
+
+  async listPrepared(queue, options) {
+    return this.deferrals.list("listPrepared", queue, options);
+  }
+
+  /** Decides the overdue prepared messages of an owner. Fulfilled once the server has accepted the first check. */
+  async checker(group, owner, callback) {
+    const request = { op: "checkPrepared", group: text("group", group, 256), owner: deferralName("owner", owner) };
+    const checker = new Checker(this, request, callable("callback", callback));
+    await checker.start();
+    return { close: () => checker.close() };
+  }
+
   /** Acks and publishes all, or nothing. Fulfilled once that is on disk. */
   async transaction(parts) {
     if (tagOf(parts) !== "Object") {
@@ -292,12 +352,12 @@ class Client {
       throw mistake(TypeError, "ack must list messages that this client gave to a handler, a loop or a receive");
     }
     // After a wrong argument, too, the handler's return must not ack a message whose results are missing.
-    const outcome = this.commit(acked, rest);
+    const outcome = this.commitTransaction(acked, rest);
     acked.forEach((delivery) => delivery.claim(outcome));
     return outcome;
   }
 
-  async commit(acked, parts) {
+  async commitTransaction(acked, parts) {
     const options = checked("transaction", parts, { ack: batch, publish: batch, mandatory: flag });
     const { publish: messages = [], mandatory = false } = options;
     if (acked.length + messages.length === 0) {
@@ -353,8 +413,7 @@ class Client {
   needs(options) {
     const used = Object.keys(options).filter((name) => options[name] || (name === "start" && options[name] === 0));
     if (used.length && !(this.features & SUBSCRIPTION_OPTIONS)) {
-      const remedy = "upgrade all its nodes and raise a held format version, then connect again";
-      throw new SluiceError("UNAVAILABLE", `the server does not know ${used.join(", ")}: ${remedy}`);
+      throw unsupported(used.join(", "));
     }
   }
 
@@ -1118,6 +1177,107 @@ class Pulls {
   }
 }
 
+/** Scheduled and prepared messages. A repeated decision gets the outcome of the first, so requests can be repeated. */
+class Deferrals {
+  constructor(client) {
+    this.client = client;
+  }
+
+  requireSupport() {
+    if (!(this.client.features & DEFERRED_MESSAGES)) {
+      throw unsupported("scheduled and prepared messages");
+    }
+  }
+
+  async publish(op, queue, body, { id = randomId(), timeoutMs, ...options }) {
+    const fields = { op, queue: queueName("queue", queue), messageId: id, ...this.client.encode(body, options) };
+    this.requireSupport();
+    await this.client.enqueue(fields.queue.split("/")[0], fields, timeoutMs);
+    return id;
+  }
+
+  /** Repeats the request until it has a response, or until the client ends. Returns null once it is not wanted. */
+  async ask(request, isWanted = () => true) {
+    const { pulls } = this.client;
+    this.requireSupport();
+    return pulls.retry(() => (isWanted() ? pulls.ask(request) : null), Infinity);
+  }
+
+  /** `close` waits for a decision as it waits for a settlement. */
+  async decide(op, queue, id) {
+    const { settling } = this.client.pulls;
+    const response = this.ask({ op, queue: queueName("queue", queue), messageId: deferralName("id", id) });
+    settling.add(response);
+    return (await response.finally(() => settling.delete(response))).outcome;
+  }
+
+  async list(op, queue, options) {
+    const request = { op, queue: queueName("queue", queue), ...checked(op, options, LIST_OPTIONS) };
+    const { messages, next } = await this.ask(request);
+    return { messages: messages.map((fields) => new DeferredMessage(fields)), next };
+  }
+}
+
+/** Polls for the overdue prepared messages of one owner, and decides them one at a time by a callback. */
+class Checker {
+  constructor(client, request, callback) {
+    Object.assign(this, { client, request, callback, closed: false, cancelTimer: doNothing });
+  }
+
+  isOpen() {
+    return !this.closed && !this.client.closing && !this.client.ended;
+  }
+
+  /** Fails if the server refuses the first check. */
+  async start() {
+    const overdue = await this.poll();
+    if (!this.isOpen()) {
+      throw this.client.ended ?? closedError();
+    }
+    // After the caller has the checker, which its callback may use.
+    this.cancelTimer = this.client.later(0, () => void this.run(overdue));
+  }
+
+  async poll() {
+    return (await this.client.deferrals.ask(this.request, () => this.isOpen()))?.messages ?? [];
+  }
+
+  async run(overdue) {
+    for (const fields of overdue) {
+      if (this.isOpen()) {
+        await this.decide(new DeferredMessage(fields)).catch((thrown) => this.failed(thrown));
+      }
+    }
+    if (this.isOpen()) {
+      const next = async () => this.run(await this.poll().catch((thrown) => (this.failed(thrown), [])));
+      this.cancelTimer = this.client.later(overdue.length ? 0 : CHECK_POLL_MS, () => void next());
+    }
+  }
+
+  async decide(message) {
+    const { queue, id } = message;
+    const verdict = await this.callback.call(undefined, message);
+    if (oneOf("commit", "rollBack", "unknown")("the result of the checker's callback", verdict) !== "unknown") {
+      const outcome = await this.client.deferrals.decide(verdict, queue, id);
+      if (outcome === (verdict === "commit" ? "rolled-back" : "committed")) {
+        const problem = `the verdict on message ${id} of ${queue} is ${verdict}, but the message is ${outcome} already`;
+        throw new SluiceError("CONFLICT", problem);
+      }
+    }
+  }
+
+  failed(thrown) {
+    if (thrown !== this.client.ended) {
+      this.client.onError(asError(thrown, "the checker's callback"));
+    }
+  }
+
+  close() {
+    this.closed = true;
+    this.cancelTimer();
+  }
+}
+
 /**
  * Gives each message for the plain name of one group to a producer: that of its partition, or the group's own.
  *
@@ -1215,7 +1375,8 @@ class Router {
   /** The group of the producer for a message, or undefined if any partition will do. */
   wayOf(fields) {
     const layout = this.layouts.get(fields.queue);
-    if (!layout || this.forwardedQueues.has(fields.queue)) {
+    // A scheduled or prepared message waits in the home group, whatever its partition will be.
+    if (!layout || this.forwardedQueues.has(fields.queue) || fields.messageId) {
       return this.group;
     }
     const key = partitionKey(layout, fields);
@@ -2227,6 +2388,29 @@ class LeasedMessage extends Message {
   }
 }
 
+/** A scheduled or prepared message that waits outside its queue. */
+class DeferredMessage {
+  #content;
+
+  constructor(fields) {
+    const { queue, messageId: id, key, headers = {}, priority, storedMs, dueMs, owner, checkCount, parked } = fields;
+    Object.assign(this, { queue, id, key, headers, priority, storedMs, dueMs, owner, checkCount, parked });
+    this.#content = new Message(fields, doNothing);
+  }
+
+  get text() {
+    return this.#content.text;
+  }
+
+  get bytes() {
+    return this.#content.bytes;
+  }
+
+  json() {
+    return this.#content.json();
+  }
+}
+
 // Arguments
 
 /** Returns a copy of the known options, each through its check. `null` and `undefined` mean that one is not given. */
@@ -2388,6 +2572,33 @@ function queueName(name, given) {
   return value;
 }
 
+/** The id or the owner of a scheduled or prepared message. */
+function deferralName(name, given) {
+  const value = text(name, given, MAX_ID_BYTES);
+  if (!value || /\p{Cc}/u.test(value)) {
+    throw wrongValue(name, "text without control characters, and not empty", JSON.stringify(value.slice(0, 80)));
+  }
+  return value;
+}
+
+/** A time before the year 2001 was most likely given in seconds, and would be due at once. */
+function dueTime(name, value) {
+  const ms = tagOf(value) === "Date" ? value.getTime() : value;
+  if (typeof ms !== "number") {
+    throw wrongType(name, "a Date, or milliseconds since 1970", value);
+  } else if (!Number.isSafeInteger(ms) || ms < Date.UTC(2001, 0)) {
+    throw wrongValue(name, "a time from the year 2001 on, in whole milliseconds since 1970", String(ms));
+  }
+  return ms;
+}
+
+/** Browsers have `crypto.randomUUID` only on secure pages, and Node.js 18 has no global `crypto`. */
+function randomId() {
+  const bytes = new Uint8Array(16);
+  const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
+  return Array.from(random, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
 /** An integer is its decimal text, as in the other clients: so it reaches the same partition. */
 function messageKey(name, value) {
   if (typeof value === "number" && !Number.isSafeInteger(value)) {
@@ -2490,6 +2701,11 @@ function report(error) {
 const warn = (problem) => console.warn(`sluice: ${problem}`);
 
 const closedError = () => new SluiceError("UNAVAILABLE", "the client was closed");
+
+function unsupported(what) {
+  const remedy = "upgrade all its nodes and raise a held format version, then connect again";
+  return new SluiceError("UNAVAILABLE", `the server does not know ${what}: ${remedy}`);
+}
 
 const tooLarge = (bytes, most) =>
   new SluiceError("TOO_LARGE", `the message has at least ${bytes} bytes as JSON, the server takes ${most}`);

@@ -46,8 +46,11 @@ import websockets
 __all__ = [
     "BlockingClient",
     "BlockingConsumer",
+    "Checker",
     "Client",
     "Consumer",
+    "DeferredMessage",
+    "DeferredPage",
     "Message",
     "Messages",
     "ReceivedMessage",
@@ -113,6 +116,12 @@ _USUAL_TIMEOUT_S = _Usual(CLOSING_S)
 _USUAL_REQUEST_S = _Usual(5)
 # Feature bit of servers that say ``held``, and keep leases.
 _HOLDS = 1 << 26
+# Feature bit of servers that know scheduled and prepared messages.
+_DEFERRED_MESSAGES = 1 << 29
+# How often a checker asks for overdue messages while there are none.
+_CHECK_POLL_S = 2
+# 1 January 2001. An earlier due time was most likely given in seconds, and would be due at once.
+_EARLIEST_DUE_MS = 978_307_200_000
 # How long one ``held`` counts. The server repeats it each second.
 _HELD_S = 2
 # Without progress, a wait ends after this time even if the server holds it back.
@@ -136,6 +145,8 @@ MAX_LOGIN_BYTES = 4_096
 MAX_DURATION_MS = 10 * 365 * 86_400_000
 MAX_LEASE_MS = 12 * 3_600_000
 MAX_RECEIVED = 1_024
+MAX_ID_BYTES = 255
+MAX_LISTED = 1_000
 MAX_TOLD_DELIVERIES = 1_024
 TOLD_DELIVERY_BYTES = 100
 MAX_JSON_PARTS = 262_144
@@ -276,6 +287,7 @@ class Client:
         self._waiters = []
         self._requests = _Requests(self)
         self._pulls = _Pulls(self)
+        self._deferrals = _Deferrals(self)
         self._durabilities: dict[str, str] = {}
 
     async def __aenter__(self):
@@ -487,6 +499,89 @@ class Client:
             task(*arguments)
         else:
             _call_soon(self._loop, task, *arguments)
+
+    async def schedule(
+        self,
+        queue: str,
+        body: Any,
+        *,
+        after_ms: int | None = None,
+        at: datetime | int | None = None,
+        id: str | None = None,
+        partition: int | None = None,
+        **options: Any,
+    ) -> str:
+        """Publishes a message that enters its queue later, unless it is cancelled. Returns its id once it is on disk.
+
+        :param at: instead of ``after_ms``: a datetime with a time zone, or milliseconds since 1970
+        :param id: generated if not given. While a message waits under it, another one fails with ALREADY_EXISTS
+        :param partition: the one that the message enters. If not given, its key decides
+        :param options: those of ``publish``
+        """
+        if (after_ms is None) == (at is None):
+            raise TypeError("schedule needs either after_ms (a delay) or at (a time)")
+        when = {"afterMs": _whole("after_ms", after_ms, 0, MAX_DURATION_MS)} if at is None else {"atMs": _due_ms(at)}
+        return await self._deferrals.publish({"op": "schedule", **when}, queue, body, id, partition, options)
+
+    async def prepare(
+        self,
+        queue: str,
+        body: Any,
+        *,
+        owner: str,
+        check_after_ms: int | None = None,
+        id: str | None = None,
+        partition: int | None = None,
+        **options: Any,
+    ) -> str:
+        """Publishes a message that enters its queue only when it is committed. Otherwise as ``schedule``.
+
+        :param owner: names the checkers that decide the message if this program does not
+        :param check_after_ms: when a checker is first asked, 6,000 if not given
+        """
+        check_after_ms = _optional_whole("check_after_ms", check_after_ms, 0, MAX_DURATION_MS)
+        request = {"op": "prepare", "owner": _deferral_name("owner", owner), "checkAfterMs": check_after_ms}
+        return await self._deferrals.publish(request, queue, body, id, partition, options)
+
+    async def cancel(self, queue: str, id: str) -> Literal["cancelled", "too-late", "unknown"]:
+        """Cancels a scheduled message. "unknown" means that the server knows no such message.
+
+        Decisions are repeated through lost connections and elections, until the client is closed.
+        """
+        return await self._deferrals.decide("cancel", queue, id)
+
+    async def commit(self, queue: str, id: str) -> Literal["committed", "rolled-back", "unknown"]:
+        """Lets a prepared message enter its queue. The first decision wins, and a later one gets its outcome."""
+        return await self._deferrals.decide("commit", queue, id)
+
+    async def roll_back(self, queue: str, id: str) -> Literal["committed", "rolled-back", "unknown"]:
+        """Drops a prepared message, unless it was committed before."""
+        return await self._deferrals.decide("rollBack", queue, id)
+
+    async def list_scheduled(self, queue: str, *, after: str = "", max_messages: int = 100) -> DeferredPage:
+        """Lists scheduled messages by their due times. Needs the permission to consume the queue.
+
+        :param after: the ``next`` of the previous page
+        """
+        return await self._deferrals.page("listScheduled", queue, after, max_messages)
+
+    async def list_prepared(self, queue: str, *, after: str = "", max_messages: int = 100) -> DeferredPage:
+        """As ``list_scheduled``, for prepared messages, oldest first."""
+        return await self._deferrals.page("listPrepared", queue, after, max_messages)
+
+    async def checker(self, group: str, owner: str, callback: Callable[[DeferredMessage], object]) -> Checker:
+        """Decides the overdue messages that this API key has prepared in the group under this owner, one at a time.
+
+        :param callback: returns "commit", "roll_back" or "unknown". Return "roll_back" only if the local transaction
+            can no longer commit. An exception goes to ``on_error``, and counts as "unknown". A function that is not
+            async runs on another thread
+        """
+        _check_handler(callback)
+        request = {"op": "checkPrepared", "group": _text("group", group, 256), "owner": _deferral_name("owner", owner)}
+        self._check_open()
+        checker = Checker(self, request, callback)
+        await checker._start()
+        return checker
 
     async def request(self, queue: str, body: Any, *, timeout: float = _USUAL_REQUEST_S, **options: object) -> Reply:
         """Publishes a request, and returns the first reply. Raises TIMEOUT if none comes within so many seconds.
@@ -723,8 +818,7 @@ class Client:
         """Those of the options that are set. Refuses them if the server would ignore them."""
         used = {name: value for name, value in options.items() if value}
         if used and not self._features & _SUBSCRIPTION_OPTIONS:
-            remedy = "upgrade all its nodes and raise a held format version, then connect again"
-            raise SluiceError("UNAVAILABLE", f"the server does not know {', '.join(used)}: {remedy}")
+            raise _unsupported(", ".join(used))
         return used
 
     async def close(self, timeout: float | None = _USUAL_TIMEOUT_S) -> None:
@@ -1058,6 +1152,7 @@ class Client:
         self._ended = reason
         self._disconnect()
         self._requests.fail_all(reason)
+        self._deferrals.end()
         if self._left:
             _finish(self._left)
         for timer in self._timers:
@@ -1356,7 +1451,7 @@ class _Pulls:
         return answer["messages"]
 
     def release(self, answer: dict) -> None:
-        if receipts := [message["receipt"] for message in answer.get("messages", ())]:
+        if receipts := [message["receipt"] for message in answer.get("messages", ()) if "receipt" in message]:
             self.client._send({"op": "settleReceipts", "id": "pull 0", "action": "release", "receipts": receipts})
 
     def settle(self, fields: dict) -> asyncio.Task:
@@ -1424,6 +1519,128 @@ class _Pulls:
     def disconnected(self) -> None:
         for asked in self.waiting.values():
             _fail(asked, SluiceError("UNAVAILABLE", "there is no connection to a server"))
+
+
+class _Deferrals:
+    """Scheduled and prepared messages. A repeated decision gets the outcome of the first, so repeats are safe."""
+
+    def __init__(self, client: Client) -> None:
+        self.client = client
+        self.checking: set[asyncio.Task] = set()
+
+    def require_support(self) -> None:
+        if not self.client._features & _DEFERRED_MESSAGES:
+            raise _unsupported("scheduled and prepared messages")
+
+    async def publish(self, request: dict, queue: str, body: Any, id: object, partition: object, options: dict) -> str:
+        message_id = secrets.token_hex(16) if id is None else _deferral_name("id", id)
+        request = {**request, "messageId": message_id, "partition": _optional_whole("partition", partition, 0, 32_767)}
+        group, fields, timeout_ms = self.client._encode(queue, body, **options)
+        self.require_support()
+        await self.client._produce(group, {**fields, **request}, timeout_ms)
+        return message_id
+
+    async def ask(self, request: dict, is_wanted: Callable[[], bool] = lambda: True) -> dict:
+        """Repeats the request until it has a response, or the client ends. Returns {} once it is not wanted."""
+        self.require_support()
+        failures = 0
+        while is_wanted():
+            try:
+                return await self.client._pulls.ask(request)
+            except SluiceError as error:
+                if self.client._ended or not error.retryable:
+                    raise self.client._ended or error from None
+                await asyncio.sleep(_backoff_s(min(failures, 4), error))
+                failures += 1
+        return {}
+
+    async def decide(self, op: str, queue: str, id: str) -> Any:
+        """``close`` waits for a decision as it waits for a settlement."""
+        request = {"op": op, "queue": _address(queue), "messageId": _deferral_name("id", id)}
+        task = asyncio.create_task(self.ask(request))
+        self.client._pulls.settling.add(task)
+        task.add_done_callback(self.client._pulls.settling.discard)
+        return (await task)["outcome"]
+
+    async def page(self, op: str, queue: str, after: str, max_messages: int) -> DeferredPage:
+        request = {"op": op, "queue": _address(queue), "after": _text("after", after, MAX_ID_BYTES)}
+        page = await self.ask({**request, "maxMessages": _whole("max_messages", max_messages, 1, MAX_LISTED)})
+        return DeferredPage([DeferredMessage(each) for each in page["messages"]], page["next"])
+
+    def end(self) -> None:
+        for task in self.checking:
+            task.cancel()
+
+
+class Checker:
+    """Polls for the overdue prepared messages of one owner, and decides them. It ends with its client."""
+
+    def __init__(self, client: Client, request: dict, callback: Callable[[DeferredMessage], object]) -> None:
+        self._client = client
+        self._request = request
+        self._callback = callback
+        self._closed = False
+
+    def close(self) -> None:
+        """Starts no further callback, and returns at once. Any thread may call it.
+
+        The verdict of a running callback is still sent, if the client is open by then.
+        """
+        self._closed = True
+
+    def _is_open(self) -> bool:
+        return not (self._closed or self._client._closing or self._client._ended)
+
+    async def _start(self) -> None:
+        overdue = await self._poll()
+        self._client._check_open()
+        checking = self._client._deferrals.checking
+        task = self._client._spawn(self._run(overdue))
+        checking.add(task)
+        task.add_done_callback(checking.discard)
+
+    async def _poll(self) -> list[dict]:
+        return (await self._client._deferrals.ask(self._request, self._is_open)).get("messages", [])
+
+    async def _run(self, overdue: list[dict]) -> None:
+        while self._is_open():
+            for fields in overdue:
+                if self._is_open():
+                    await self._attempt(self._decide(DeferredMessage(fields)))
+            await asyncio.sleep(0 if overdue else _CHECK_POLL_S)
+            overdue = await self._attempt(self._poll()) or []
+
+    async def _attempt(self, step: Awaitable) -> Any:
+        """Returns None after a failure, which it reports."""
+        try:
+            return await step
+        except Exception as error:
+            if error is not self._client._ended:
+                self._client._on_error(error)
+            return None
+
+    async def _decide(self, message: DeferredMessage) -> None:
+        if inspect.iscoroutinefunction(self._callback):
+            verdict = self._callback(message)
+        else:
+            verdict = await asyncio.to_thread(self._callback, message)
+        if inspect.isawaitable(verdict):
+            # As a task of its own, so that a cancellation that escapes from the callback does not end this checker.
+            call = asyncio.ensure_future(verdict)
+            try:
+                await asyncio.wait([call])
+            finally:
+                call.cancel()
+            if call.cancelled():
+                raise RuntimeError("the checker's callback was cancelled")
+            verdict = call.result()
+        if verdict not in ("commit", "roll_back", "unknown"):
+            raise TypeError(f'the checker\'s callback must return "commit", "roll_back" or "unknown", not {verdict!r}')
+        if verdict != "unknown":
+            op, contrary = ("commit", "rolled-back") if verdict == "commit" else ("rollBack", "committed")
+            if await self._client._deferrals.decide(op, message.queue, message.id) == contrary:
+                problem = f"the verdict on message {message.id} of {message.queue} is {verdict}"
+                raise SluiceError("CONFLICT", f"{problem}, but the message is {contrary} already")
 
 
 class _Item:
@@ -1530,7 +1747,8 @@ class _Router:
     def way_of(self, fields: dict) -> str | None:
         """The group of the producer for a message, or None if any partition will do."""
         layout = self.layouts.get(fields.get("queue", ""))
-        if not layout or fields["queue"] in self.forwarded_queues:
+        # A scheduled or prepared message waits in the home group, whatever its partition will be.
+        if not layout or fields["queue"] in self.forwarded_queues or "messageId" in fields:
             return self.group
         key = _partition_key(layout, fields)
         return None if key is None else self.way_to((_murmur2(key.encode()) & 0x7FFFFFFF) % layout["partitions"])
@@ -2653,6 +2871,38 @@ class Reply:
     json = Message.json
 
 
+class DeferredMessage:
+    """A scheduled or prepared message that waits outside its queue."""
+
+    def __init__(self, fields: dict) -> None:
+        self.queue: str = fields["queue"]
+        self.id: str = fields["messageId"]
+        self.key: str | None = fields.get("key")
+        self.headers: dict[str, str] = fields.get("headers", {})
+        self.priority: int | None = fields.get("priority")
+        self.stored_ms: int = fields["storedMs"]
+        # When it enters its queue if it is scheduled; when its owner is asked if it is prepared.
+        self.due_ms: int = fields["dueMs"]
+        # Of a prepared message: its owner, how often that was asked before, and whether it is no longer asked.
+        self.owner: str | None = fields.get("owner")
+        self.check_count: int = fields.get("checkCount", 0)
+        self.parked: bool = fields.get("parked", False)
+        self._fields = fields
+
+    text = Message.text
+    body = Message.body
+    json = Message.json
+
+
+@dataclasses.dataclass(frozen=True)
+class DeferredPage:
+    """A part of a list. It may have fewer messages than were requested, or none, and still not be the last."""
+
+    messages: list[DeferredMessage]
+    # Requests the next page. It is empty after the last page.
+    next: str
+
+
 def connect_blocking(url: str | Sequence[str] = "ws://127.0.0.1:7611/ws", **options: Any) -> BlockingClient:
     """As ``connect``, for code without asyncio. Callbacks run on the client's thread, and must not block."""
     thread = _LoopThread()
@@ -2702,6 +2952,30 @@ class BlockingClient:
 
     def transaction(self, **parts: Any) -> int:
         return self._thread.call(lambda: self._client.transaction(**parts))
+
+    def schedule(self, queue: str, body: Any, **options: Any) -> str:
+        return self._thread.call(lambda: self._client.schedule(queue, body, **options))
+
+    def prepare(self, queue: str, body: Any, **options: Any) -> str:
+        return self._thread.call(lambda: self._client.prepare(queue, body, **options))
+
+    def cancel(self, queue: str, id: str) -> str:
+        return self._thread.call(lambda: self._client.cancel(queue, id))
+
+    def commit(self, queue: str, id: str) -> str:
+        return self._thread.call(lambda: self._client.commit(queue, id))
+
+    def roll_back(self, queue: str, id: str) -> str:
+        return self._thread.call(lambda: self._client.roll_back(queue, id))
+
+    def list_scheduled(self, queue: str, **options: Any) -> DeferredPage:
+        return self._thread.call(lambda: self._client.list_scheduled(queue, **options))
+
+    def list_prepared(self, queue: str, **options: Any) -> DeferredPage:
+        return self._thread.call(lambda: self._client.list_prepared(queue, **options))
+
+    def checker(self, group: str, owner: str, callback: Callable[[DeferredMessage], object]) -> Checker:
+        return self._thread.call(lambda: self._client.checker(group, owner, callback))
 
     def request(self, queue: str, body: Any, **options: Any) -> Reply:
         return self._thread.call(lambda: self._client.request(queue, body, **options))
@@ -3067,6 +3341,23 @@ def _group(queue: str) -> str:
     return group
 
 
+def _deferral_name(name: str, value: object) -> str:
+    """The id or the owner of a scheduled or prepared message."""
+    text = _text(name, value, MAX_ID_BYTES)
+    if not text or re.search(r"[\x00-\x1f\x7f-\x9f]", text):
+        raise WrongValue(f"{name} must be text without control characters, and not empty")
+    return text
+
+
+def _due_ms(at: object) -> int:
+    if isinstance(at, datetime):
+        if at.utcoffset() is None:
+            raise WrongValue("at has no time zone: use datetime.now(timezone.utc), or call astimezone()")
+        at = math.ceil(at.timestamp() * 1000)
+    takes = "a datetime, or milliseconds (not seconds) since 1970, from the year 2001 on"
+    return math.ceil(_number("at", at, _EARLIEST_DUE_MS, 2**53, takes))
+
+
 def _place(start: object) -> str:
     if isinstance(start, datetime):
         try:
@@ -3201,6 +3492,11 @@ def _fail(future, error):
 def _is_final(error):
     """Whether another attempt with the same credentials cannot succeed."""
     return error is not None and error.code in ("UNAUTHENTICATED", "FORBIDDEN")
+
+
+def _unsupported(what: str) -> SluiceError:
+    remedy = "upgrade all its nodes and raise a held format version, then connect again"
+    return SluiceError("UNAVAILABLE", f"the server does not know {what}: {remedy}")
 
 
 def _closed_error() -> SluiceError:

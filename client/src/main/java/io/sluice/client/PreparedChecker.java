@@ -165,6 +165,7 @@ public final class PreparedChecker implements AutoCloseable {
     @Override
     public void close() {
         closed.complete(null);
+        started.completeExceptionally(ClientSession.closed());
         session.onLoop(() -> polling.cancel(false));
     }
 }

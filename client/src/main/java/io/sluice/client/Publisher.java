@@ -76,7 +76,7 @@ public final class Publisher implements AutoCloseable {
     }
 
     /**
-     * Publishes a message that enters its queue after the delay, unless it is {@linkplain SluiceClient#cancel cancelled}.
+     * Publishes a message that enters its queue after the delay, unless {@link SluiceClient#cancel} comes first.
      *
      * @return the generated id, once the message is on disk; fails as {@link #publish(String, Message)} does
      */
