@@ -53,6 +53,12 @@ class ExamplesIT {
     }
 
     @Test
+    void preparedMessagesFollowTheirTransactions() throws Exception {
+        assertThat(python("websockets", "prepared_sqlite.py", http).finish().lines())
+                .contains("order 4713 is rolled-back and not stored", "received order 4711", "received order 4712");
+    }
+
+    @Test
     void httpExampleRuns() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/curl")), "not tested: install curl");
         receivesAndAcks(ClientScript.program(account, "env", "sh", file("http.sh"), http, account.name(), key));
