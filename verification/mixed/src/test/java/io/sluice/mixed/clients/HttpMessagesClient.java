@@ -17,7 +17,7 @@ public final class HttpMessagesClient implements Client {
         this.door = door;
     }
 
-    private Reply post(String op, JsonObject fields) {
+    public Reply post(String op, JsonObject fields) {
         return door.nodes().call(door.node(), door.login().basic(), "POST", "/messages/" + op, fields);
     }
 

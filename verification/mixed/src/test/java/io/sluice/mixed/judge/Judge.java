@@ -31,6 +31,7 @@ public final class Judge {
     private final MessageRule messages;
     private final OrderRule order;
     private final TransactionRule transactions;
+    private final DeferralRule deferrals;
     private final PermissionRule permissions = new PermissionRule();
     private final QuotaRule quotas;
     private Census last = Census.EMPTY;
@@ -53,6 +54,7 @@ public final class Judge {
         messages = new MessageRule(nodes, ledger);
         order = new OrderRule(ledger);
         transactions = new TransactionRule(ledger);
+        deferrals = new DeferralRule(ledger, messages);
         quotas = new QuotaRule(nodes, tenant);
     }
 
@@ -66,6 +68,10 @@ public final class Judge {
 
     public TransactionRule transactions() {
         return transactions;
+    }
+
+    public DeferralRule deferrals() {
+        return deferrals;
     }
 
     public PermissionRule permissions() {
@@ -89,6 +95,7 @@ public final class Judge {
     public void delivered(Operation subscribed, Holder holder, String body) {
         permissions.used(subscribed, "consume:" + holder.queue);
         transactions.shown(Ledger.idOf(body), holder.description);
+        deferrals.shown(Ledger.idOf(body), holder.description);
         holder.ids.add(ledger.entry(Ledger.idOf(body)).id);
     }
 
@@ -138,6 +145,7 @@ public final class Judge {
         } else if (effect == Effect.CHANGE && result.outcome() != Result.Outcome.REFUSED) {
             messages.answered(operation, result, last);
             transactions.changed(operation);
+            deferrals.changed(operation);
             permissions.learn(result.answer());
             order.doubtAll();
         }
@@ -252,6 +260,7 @@ public final class Judge {
         order.check(last, now);
         ledger.see(now);
         transactions.check(now);
+        deferrals.check(last, now);
         last = now;
         outdated = false;
     }

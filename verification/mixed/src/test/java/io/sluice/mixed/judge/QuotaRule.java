@@ -68,7 +68,10 @@ final class QuotaRule {
 
     /** @param publishes it may cross the quota of storage, since it does so between two reports */
     void check(Operation operation, boolean publishes, Census before, Census now) {
-        boolean judged = reported && !operation.key().equals(Operation.OPERATOR);
+        // A commit only moves bytes into a queue. They have counted since the message was prepared.
+        boolean judged = reported
+                && !operation.key().equals(Operation.OPERATOR)
+                && !operation.name().matches("commit|checkBack");
         reported = false;
         for (String quota : judged ? QUOTAS : List.<String>of()) {
             long limit = Math.max(before.quota(quota), now.quota(quota));

@@ -41,6 +41,7 @@ final class Scenes {
                 this::openTransaction,
                 this::openTransaction,
                 this::lateEnd,
+                this::waitingMessages,
                 this::sharedStream,
                 this::subscriptions,
                 this::undoneSubscription,
@@ -336,6 +337,28 @@ final class Scenes {
                 dice.any(write, drawn("take").with("slot", 0)),
                 end,
                 drawn("take").with("slot", 0));
+    }
+
+    /** Scheduled and prepared messages wait while their queue changes, and are then decided. */
+    List<Operation> waitingMessages() {
+        Operation forced = plain("patchQueue").with("query", JsonObject.of("force", true));
+        JsonObject options = JsonObject.of("form", dice.any("work", "work", "topic", "stream", "state"));
+        Object meanwhile = dice.any(
+                scene(plain("deleteQueue"), byApp("commit"), plain("undeleteQueue")),
+                forced.with("body", JsonObject.of("partitions", 4)),
+                forced.with("body", JsonObject.of("maxMessages", 1)),
+                oneOf("purgeQueue", "moveGroup", "patchGroup", "patchQueue"),
+                drawn("restart"));
+        return scene(
+                fresh(dice.target().queue(), options.put("partitions", 1 + dice.below(3))),
+                Stream.of("schedule", "prepare", "prepare", "schedule", "prepare")
+                        .map(this::byApp)
+                        .toList(),
+                meanwhile,
+                Stream.of("cancel", "commit", "rollBack", "checkBack")
+                        .map(this::byApp)
+                        .toList(),
+                byApp("consume").with("slot", 0));
     }
 
     private static Operation byReader(Operation operation) {

@@ -28,6 +28,7 @@ public final class Table {
                         TrafficRows.rows(),
                         AdapterRows.rows(),
                         KafkaTransactionRows.rows(),
+                        DeferralRows.rows(),
                         QueueRouteRows.rows(),
                         ShareRouteRows.rows(),
                         TenantRouteRows.rows())
@@ -56,9 +57,10 @@ public final class Table {
             operations.addAll(scenes.onboarding(tenant == 0 ? 3 : 1));
         }
         int end = operations.size() + count;
-        // Few of the drawn queues are streams, and a run may end early: so each begins with a transaction and a link.
+        // A run may end early, so each begins with a transaction, a link and waiting messages.
         operations.addAll(scenes.openTransaction());
         operations.addAll(scenes.sharedStream());
+        operations.addAll(scenes.waitingMessages());
         while (operations.size() < end) {
             dice.wander();
             operations.addAll(dice.percent(SCENE_PERCENT) ? scenes.any() : List.of(draw(dice, dice.of(lots))));
