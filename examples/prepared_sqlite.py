@@ -31,7 +31,7 @@ def verdict(database: str, message_id: str) -> str:
     """The insert waits for an open transaction. If it times out, the exception counts as "unknown"."""
     with closing(sqlite3.connect(database)) as db, db:
         db.execute("INSERT INTO outcomes VALUES (?, 'roll_back') ON CONFLICT DO NOTHING", (message_id,))
-        return db.execute("SELECT verdict FROM outcomes WHERE id = ?", (message_id,)).fetchone()[0]
+        return str(db.execute("SELECT verdict FROM outcomes WHERE id = ?", (message_id,)).fetchone()[0])
 
 
 def place_order(client: sluice.BlockingClient, database: str, number: int) -> None:
@@ -45,7 +45,7 @@ def place_order(client: sluice.BlockingClient, database: str, number: int) -> No
         decide(QUEUE, message_id)
 
 
-def main(address: str, tenant: str, key: str, database: str) -> None:
+def main(database: str, address: str, tenant: str, key: str) -> None:
     with closing(sqlite3.connect(database)) as db:
         db.execute("CREATE TABLE orders (number INTEGER PRIMARY KEY)")
         db.execute("CREATE TABLE outcomes (id TEXT PRIMARY KEY, verdict TEXT NOT NULL)")
@@ -78,4 +78,4 @@ def main(address: str, tenant: str, key: str, database: str) -> None:
 
 
 with tempfile.TemporaryDirectory() as directory:
-    main(*sys.argv[1:], str(Path(directory) / "shop.db"))
+    main(str(Path(directory) / "shop.db"), *sys.argv[1:])
