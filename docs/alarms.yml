@@ -653,6 +653,24 @@ groups:
             {{ $labels.tenant }}{{ with $labels.queue }}/{{ . }}{{ end }} has {{ $value }} messages that keep failing,
             and no dead-letter queue takes them
           runbook: concepts/dead-letters.md
+      - record: sluice:prepared_undecided
+        # The value is the age of the oldest prepared message.
+        expr: |
+          max by (cluster, namespace, tenant, queue) (
+            sluice_queue_oldest_prepared_age_seconds > 600
+            or sluice_queue_oldest_prepared_age_seconds and sluice_queue_parked > 0
+          )
+      - alert: SluicePreparedUndecided
+        expr: |
+          sluice:prepared_undecided * on (cluster, namespace, tenant) group_left (owner, contact) sluice:owners
+          or on (cluster, namespace, tenant) sluice:prepared_undecided
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            A prepared message of {{ $labels.tenant }}/{{ $labels.queue }} has waited {{ $value | humanizeDuration }}
+            for a commit or rollback
+          runbook: operations/alert-runbooks.md#a-prepared-message-is-not-decided
       - record: sluice:messages_dropped
         expr: |
           sum by (cluster, namespace, tenant, reason)

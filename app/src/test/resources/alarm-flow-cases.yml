@@ -304,3 +304,24 @@ tests:
         eval_time: 17m
         exp_samples:
           - {labels: '{consumer_group="slow"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'sluice_queue_oldest_prepared_age_seconds{tenant="a",queue="g/old"}', values: 0+60x20}
+      - {series: 'sluice_queue_parked{tenant="a",queue="g/old"}', values: 0x20}
+      - {series: 'sluice_queue_oldest_prepared_age_seconds{tenant="a",queue="g/parked"}', values: 0+60x20}
+      - {series: 'sluice_queue_parked{tenant="a",queue="g/parked"}', values: 0x7 1x12}
+      - {series: 'sluice_queue_oldest_prepared_age_seconds{tenant="a",queue="g/busy"}', values: 5x20}
+      - {series: 'sluice_queue_parked{tenant="a",queue="g/busy"}', values: 0x20}
+    promql_expr_test:
+      - expr: count by (queue) (ALERTS{alertstate="firing",alertname="SluicePreparedUndecided"})
+        eval_time: 8m
+        exp_samples: []
+      - expr: count by (queue) (ALERTS{alertstate="firing",alertname="SluicePreparedUndecided"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{queue="g/parked"}', value: 1}
+      - expr: count by (queue) (ALERTS{alertstate="firing",alertname="SluicePreparedUndecided"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{queue="g/old"}', value: 1}
+          - {labels: '{queue="g/parked"}', value: 1}

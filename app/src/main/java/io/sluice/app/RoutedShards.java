@@ -2,6 +2,7 @@ package io.sluice.app;
 
 import com.github.luben.zstd.util.Native;
 import io.sluice.config.SluiceConfig.GroupSettings;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.GroupImages;
 import io.sluice.queuegroups.api.CommandType;
@@ -15,6 +16,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand;
 import io.sluice.queuegroups.api.command.ChangeSubscriptionCommand.Change;
+import io.sluice.queuegroups.api.command.DecideCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
@@ -131,6 +133,12 @@ final class RoutedShards implements DataShards {
     @Override
     public Future<Long> pick(int shard, long tenantId, long groupId, PickMessagesCommand pick) {
         return whenOpen(router -> router.redrive(shard, pick.forGroup(tenantId, groupId)));
+    }
+
+    @Override
+    public Future<DeferralOutcome> decide(int shard, long tenantId, long groupId, DecideCommand decide) {
+        return whenOpen(router -> router.redrive(shard, decide.forGroup(tenantId, groupId)))
+                .map(DecideCommand::outcomeOf);
     }
 
     @Override

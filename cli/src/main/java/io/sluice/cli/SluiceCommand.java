@@ -33,8 +33,10 @@ import io.sluice.cli.queues.GroupCommand;
 import io.sluice.cli.queues.KafkaTransactionCommand;
 import io.sluice.cli.queues.LocalQueueCommand;
 import io.sluice.cli.queues.PolicyCommand;
+import io.sluice.cli.queues.PreparedCommand;
 import io.sluice.cli.queues.PresenceCommand;
 import io.sluice.cli.queues.QueueCommand;
+import io.sluice.cli.queues.ScheduledCommand;
 import io.sluice.cli.shares.ShareCommand;
 import io.sluice.cli.tenants.ExpiryCommand;
 import io.sluice.cli.tenants.LimitsCommand;
@@ -72,6 +74,8 @@ final class SluiceCommand implements Runnable {
             PresenceCommand.class,
             ConsumerGroupCommand.class,
             KafkaTransactionCommand.class,
+            ScheduledCommand.class,
+            PreparedCommand.class,
             LocalQueueCommand.class,
             DeletedCommand.class,
             LimitsCommand.class,

@@ -49,6 +49,7 @@ public final class ConsoleFiles {
             "pages/cluster.js",
             "pages/connections.js",
             "pages/dead-letters.js",
+            "pages/deferred.js",
             "pages/definition.js",
             "pages/deleted-queues.js",
             "pages/deleted.js",

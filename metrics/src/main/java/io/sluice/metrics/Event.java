@@ -56,7 +56,9 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         /** A link could not copy some messages of its source; counts offsets. */
         LINK_GAP,
         /** A consumer does not ack its oldest message; counts the checks that found it so. */
-        CONSUMER_HUNG;
+        CONSUMER_HUNG,
+        /** A queue has a prepared message about which no owner is asked any more; counts the checks that found one. */
+        PREPARED_PARKED;
 
         /** As it appears in answers. */
         public String label() {

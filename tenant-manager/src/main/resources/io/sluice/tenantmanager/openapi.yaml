@@ -1479,11 +1479,121 @@ paths:
           $ref: "#/components/responses/Discarded"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/scheduled:
+    get:
+      operationId: listScheduled
+      x-permission: consume
+      summary: List the scheduled messages of a queue by due time, a page at a time; needs format version 6
+      description: >-
+        The rules of `…/messages` apply to content, rate limits and sizes. The operator sees ids and owners, but no
+        message keys, headers or bodies. Continue until `next` is null, even after an empty page.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DeferredLimit"
+        - $ref: "#/components/parameters/AfterDeferred"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/scheduled/cancel:
+    post:
+      operationId: cancelScheduled
+      x-permission: tenant
+      summary: Drop a scheduled message before it is due; needs format version 6
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. The first decision wins, and repeating it
+        responds with 200 too. The status is 409 if the message was already due, and 404 if no message waits
+        under the id and no outcome is remembered. After 503 the outcome is unknown, so repeat the request.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeferredChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredDecided"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/prepared:
+    get:
+      operationId: listPrepared
+      x-permission: consume
+      summary: List the prepared messages of a queue, oldest first, a page at a time; needs format version 6
+      description: >-
+        The rules of `…/messages` apply to content, rate limits and sizes. The operator sees ids and owners, but no
+        message keys, headers or bodies. Continue until `next` is null, even after an empty page.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+        - $ref: "#/components/parameters/DeferredLimit"
+        - $ref: "#/components/parameters/AfterDeferred"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/prepared/commit:
+    post:
+      operationId: commitPrepared
+      x-permission: tenant
+      summary: Let a prepared message enter its queue; needs format version 6
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. The first decision wins, and repeating it
+        responds with 200 too. The status is 409 if the message was rolled back, and 404 if no message waits
+        under the id and no outcome is remembered. After 503 the outcome is unknown, so repeat the request.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeferredChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredDecided"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/tenants/{tenant}/groups/{group}/queues/{queue}/prepared/roll-back:
+    post:
+      operationId: rollBackPrepared
+      x-permission: tenant
+      summary: Drop a prepared message; needs format version 6
+      description: >-
+        An API key must be allowed to publish to the queue, or to manage it. The first decision wins, and repeating it
+        responds with 200 too. The status is 409 if the message was committed, and 404 if no message waits
+        under the id and no outcome is remembered. After 503 the outcome is unknown, so repeat the request.
+      parameters:
+        - $ref: "#/components/parameters/Tenant"
+        - $ref: "#/components/parameters/Group"
+        - $ref: "#/components/parameters/Queue"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeferredChoice"
+      responses:
+        "200":
+          $ref: "#/components/responses/DeferredDecided"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/tenants/{tenant}/groups/{group}/queues/{queue}/purge:
     post:
       operationId: purgeQueue
       x-permission: manage
-      summary: Drop every message of a queue that is not in flight
+      summary: Drop every message of a queue that is neither in flight nor prepared
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/GroupOrPartition"
@@ -2928,6 +3038,22 @@ components:
       description: Return what would change, and change nothing.
       schema:
         type: boolean
+    DeferredLimit:
+      name: limit
+      in: query
+      description: The maximum number of messages in a page, 20 by default.
+      schema:
+        type: integer
+        format: int32
+        minimum: 1
+        maximum: 100
+    AfterDeferred:
+      name: after
+      in: query
+      description: The `next` of the previous page.
+      schema:
+        type: string
+        maxLength: 64
     KeepMessages:
       name: keepMessages
       in: query
@@ -3539,6 +3665,18 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/Discarded"
+    DeferredPage:
+      description: One page.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/DeferredPage"
+    DeferredDecided:
+      description: The message has the requested outcome.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/DeferredDecided"
     MessagePage:
       description: One page.
       content:
@@ -6551,6 +6689,26 @@ components:
           type: integer
           format: int64
           description: Dead letters, due messages and wills that wait until the queue has room. Absent if none.
+        scheduled:
+          readOnly: true
+          type: integer
+          format: int64
+          description: Scheduled messages that are not due. They are not part of `depth` or `bytes`. Absent if none.
+        prepared:
+          readOnly: true
+          type: integer
+          format: int64
+          description: Prepared messages that await a decision. They are not part of `depth` or `bytes`. Absent if none.
+        parked:
+          readOnly: true
+          type: integer
+          format: int64
+          description: The prepared messages whose owner is no longer asked for a decision. Absent if none.
+        oldestPreparedAgeMs:
+          readOnly: true
+          type: integer
+          format: int64
+          description: The age of the oldest prepared message. Absent if none.
         refilling:
           readOnly: true
           type: integer
@@ -6960,6 +7118,7 @@ components:
         - quota-used-up
         - messages-dropped
         - consumer-hung
+        - prepared-parked
         - dead-letters-refused
         - forwarding-stalled
         - link-stalled
@@ -7270,6 +7429,97 @@ components:
           type: integer
           format: int64
         failures:
+          type: integer
+          format: int64
+    DeferredChoice:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id:
+          type: string
+          minLength: 1
+          maxLength: 255
+          description: The id that the publisher gave to the message. It has at most 255 bytes in UTF-8.
+    DeferredDecided:
+      type: object
+      additionalProperties: true
+      required: [queue, id, outcome]
+      properties:
+        queue:
+          type: string
+          description: As `group/queue`.
+        id:
+          type: string
+        outcome:
+          type: string
+          x-extensible-enum: [cancelled, committed, rolled-back]
+    DeferredPage:
+      type: object
+      additionalProperties: true
+      required: [messages, next]
+      properties:
+        messages:
+          type: array
+          items:
+            $ref: "#/components/schemas/DeferredMessage"
+        next:
+          type: [string, "null"]
+    DeferredMessage:
+      type: object
+      additionalProperties: true
+      required: [id, stored, bytes]
+      properties:
+        id:
+          type: string
+        stored:
+          type: string
+          description: When the message was scheduled or prepared.
+        bytes:
+          type: integer
+          format: int64
+        partition:
+          type: integer
+          format: int64
+          description: Present if the publisher has chosen the partition.
+        due:
+          type: string
+          description: When a scheduled message enters its queue.
+        owner:
+          type: string
+          description: Names the producers that are asked for the outcome of a prepared message.
+        checks:
+          type: integer
+          format: int64
+          description: How often the owner was asked.
+        parked:
+          type: boolean
+          description: Whether the owner is no longer asked.
+        nextCheck:
+          type: string
+          description: From when on the owner is asked next. Absent for a parked message.
+        key:
+          type: string
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+        body:
+          type: string
+          description: The body, if it is text. Otherwise the field `bodyBase64` has the body.
+        bodyBase64:
+          type: string
+        bodyBytes:
+          type: integer
+          format: int64
+          description: Size of the whole body, where only its beginning is shown.
+        cut:
+          type: boolean
+          description: Whether only the beginning of the body is shown.
+        compression:
+          type: string
+          x-extensible-enum: [lz4]
+        uncompressedBytes:
           type: integer
           format: int64
     StoredMessage:

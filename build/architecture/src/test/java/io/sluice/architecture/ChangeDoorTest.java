@@ -38,6 +38,7 @@ final class ChangeDoorTest {
     /** Any other member of {@link ShardQuestion} counts as a change, also a new constant and the constructor. */
     private static final Set<String> QUESTIONS = Set.of(
             "CONSUMER_GROUPS",
+            "DEFERRED",
             "DURABLES",
             "EXCHANGE_RATES",
             "EXPIRY",
@@ -65,7 +66,7 @@ final class ChangeDoorTest {
 
     /** They put their calls into a {@code ChangeOrder}. */
     private static final Set<String> MAKERS_OF_ORDERS =
-            Set.of("ShardChanges", "RoutingChanges", "ExpiryChanges", "Redrives");
+            Set.of("ShardChanges", "RoutingChanges", "ExpiryChanges", "Redrives", "DeferredDecisions");
 
     /** They bring to shards what the control log has decided, or forget figures that it has stored. */
     private static final Set<String> FOLLOWERS_OF_THE_LOG =

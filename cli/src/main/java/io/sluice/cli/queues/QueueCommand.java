@@ -253,7 +253,7 @@ public final class QueueCommand extends CommandGroup {
                         + letter.path("reason").asText();
     }
 
-    private static String body(JsonNode message) {
+    static String body(JsonNode message) {
         String body = message.path("body").asText(message.path("bodyBase64").asText("-"));
         String line = Printer.plain(body);
         return line.length() <= BODY_WIDTH ? line : line.substring(0, BODY_WIDTH) + "…";

@@ -6,6 +6,7 @@ import { bytes, count, time } from "../format.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { deadLetters } from "./dead-letters.js";
+import { DEFERRED_STATES, deferredColumns } from "./deferred.js";
 import { inPartition } from "./partitions.js";
 import { search } from "./search.js";
 
@@ -22,23 +23,33 @@ export function messages(data, group, queue, query, figures) {
   const only = chosen ? `&partition=${chosen.partition}` : "";
   const base = inPartition(`tenants/${tenant}/groups/${group}/queues/${queue}/messages`, chosen?.partition);
   const place = figures.partitions > 1 ? [["Partition", ({ partition }) => partition, "number wide"]] : [];
-  const path = withQuery(base, { state, limit: PAGE, after });
+  const home = `tenants/${tenant}/groups/${group}/queues/${queue}`;
+  const isDeferred = DEFERRED_STATES.some(([key]) => key === state);
+  const path = isDeferred
+    ? withQuery(`${home}/${state}`, after === "0" ? { limit: PAGE } : { limit: PAGE, after })
+    : withQuery(base, { state, limit: PAGE, after });
   const here = `#tenant/${tenant}/queues/${group}/${queue}`;
   const first = `${here}?${new URLSearchParams({ state })}${only}`;
   const definition = data.groups.find(({ name }) => name === group)?.queues.find(({ name }) => name === queue);
   const states = definition?.keySyntax === "mqtt" ? [...STATES, ["retained", "Retained"]] : STATES;
+  // These messages wait for the whole queue, not in a partition.
+  const tabs = [...states, ...DEFERRED_STATES.filter(([key]) => key === state || (figures[key] > 0 && !chosen))];
   const dead = deadLetters(data, group, queue);
+  const shownColumns = isDeferred
+    ? deferredColumns(home, `${group}/${queue}`, state, contentColumns())
+    : columns([...place, ...dead.columns(state)]);
   const entry = use(`${path} ${dead.progress}`, 0, () => get(path));
   const fileName = `${group}-${queue}.json`;
   const list = () => html`
     <nav class="tabs" aria-label="Messages">
-      ${states.map(([key, text]) => html`
+      ${tabs.map(([key, text]) => html`
         <a href="${here}?state=${key}${only}" aria-current=${key === state ? "page" : nothing}>${text}</a>`)}
     </nav>
     ${state === "ready" && !chosen ? dead.sendBack() : nothing}
     ${changesAll() ? lookInside(tenant, `${group}/${queue}`) : nothing}
+    ${ui.trouble(`${home}/${state}`)}
     ${ui.loaded(entry, (page) => html`
-      ${ui.table(columns([...place, ...dead.columns(state)]), page.messages, "There is no message here.")}
+      ${ui.table(shownColumns, page.messages, "There is no message here.")}
       <p class="buttons">
         ${download(fileName, page.messages)}
         ${after === "0" ? nothing : html`<a class="button" href=${first}>From the beginning</a>`}
@@ -86,9 +97,11 @@ function columns(own) {
     ["Failed", (message) => times(message.failures), "number wide"],
     ["Size", (message) => bytes(message.bytes), "number wide"],
   ];
-  const content = isOperator() ? [] : [["Message key", (message) => message.key ?? "", "wide"], ["Content", contentOf]];
-  return [...always, ...content, ...own];
+  return [...always, ...contentColumns(), ...own];
 }
+
+const contentColumns = () =>
+  (isOperator() ? [] : [["Message key", (message) => message.key ?? "", "wide"], ["Content", contentOf]]);
 
 const times = (number) => (number === 0 ? "–" : `${count(number)} ×`);
 

@@ -142,7 +142,7 @@ const remove = (tenant, name, path) => ui.act(path, async () => {
 
 /** @param {string} address @param {string} path */
 const purge = (address, path) => ui.act(path, async () => {
-  const question = { title: `Purge ${address}?`, action: "Purge", text: "Unacked messages stay." };
+  const question = { title: `Purge ${address}?`, action: "Purge", text: "Unacked messages stay, and so do prepared ones." };
   if (!(await askFirst({ ...question, name: address, ask: "name" }, "POST", `${path}/purge`))) return;
   await reload();
   ui.tell(`${address} is purged.`, undefined);
@@ -179,7 +179,7 @@ function figures(tenant, address, queue, more = []) {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
     Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting room": queue.awaitingRoom,
-    Aborted: queue.aborted,
+    Aborted: queue.aborted, Scheduled: queue.scheduled, Prepared: queue.prepared, Parked: queue.parked,
   };
   const shown = [
     ["Waiting", count(queue.waiting)],
@@ -191,6 +191,7 @@ function figures(tenant, address, queue, more = []) {
     ["Consumers", uncounted ? consumerGroupsLink(tenant, address, queue) : count(queue.consumers)],
     ["Stored", bytes(queue.bytes)],
     ...Object.entries(rare).filter(([, value]) => value > 0).map(([text, value]) => [text, count(value)]),
+    ...(queue.prepared > 0 ? [["Oldest prepared", duration(queue.oldestPreparedAgeMs)]] : []),
     ...more,
   ];
   return html`<dl class="figures">${shown.map(([text, value]) => html`

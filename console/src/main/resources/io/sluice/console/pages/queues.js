@@ -77,8 +77,9 @@ function consumers(queue) {
 }
 
 /** The order of the admin API's `sort=activity`: the backlog plus a minute of traffic decides within an activity. */
-export const BY_ACTIVITY = byActivity(({ waiting = 0, unacked = 0, inPerSecond = 0, outPerSecond = 0 }) =>
-  waiting + unacked + TRAFFIC_SECONDS * Math.max(inPerSecond, outPerSecond));
+export const BY_ACTIVITY = byActivity(
+  ({ waiting = 0, unacked = 0, scheduled = 0, prepared = 0, inPerSecond = 0, outPerSecond = 0 }) =>
+    waiting + unacked + scheduled + prepared + TRAFFIC_SECONDS * Math.max(inPerSecond, outPerSecond));
 
 /** Returns the filters and the order of the address, without empty ones. @param {URLSearchParams} query */
 function wish(query) {

@@ -11,10 +11,11 @@ public record DeferredCounts(long scheduled, long prepared, long parked, long ol
 
     /** Adds the statistics that are not 0. */
     public QueueDetails addTo(QueueDetails details, long nowMs) {
-        QueueDetails all = scheduled == 0 ? details : details.with("scheduled", scheduled);
-        all = parked == 0 ? all : all.with("parked", parked);
+        QueueDetails all = scheduled == 0 ? details : details.with(QueueDetails.SCHEDULED, scheduled);
+        all = parked == 0 ? all : all.with(QueueDetails.PARKED, parked);
         return prepared == 0
                 ? all
-                : all.with("prepared", prepared).with(QueueDetails.OLDEST_PREPARED_MS, nowMs - oldestPreparedMs);
+                : all.with(QueueDetails.PREPARED, prepared)
+                        .with(QueueDetails.OLDEST_PREPARED_MS, nowMs - oldestPreparedMs);
     }
 }

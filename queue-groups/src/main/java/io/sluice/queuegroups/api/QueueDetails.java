@@ -35,6 +35,12 @@ public record QueueDetails(
     /** Has the value 1 if the queue's dead letters are messages whose delay has ended. It is only for metrics. */
     public static final String ONLY_DELAYS = "onlyDelays";
 
+    /** The numbers of {@link DeferredCounts}. Each is absent while it is 0. */
+    public static final String SCHEDULED = "scheduled";
+
+    public static final String PREPARED = "prepared";
+    public static final String PARKED = "parked";
+
     /** The age of the oldest prepared message, if there is one. */
     public static final String OLDEST_PREPARED_MS = "oldestPreparedAgeMs";
 
@@ -61,6 +67,11 @@ public record QueueDetails(
                 - figures.getOrDefault("firstOffset", 0L)
                 - figures.getOrDefault("gaps", 0L)
                 + figures.getOrDefault("unretained", 0L);
+    }
+
+    /** Returns the number of scheduled and prepared messages. They are not in the queue, so no other count has them. */
+    public long deferredMessages() {
+        return figures.getOrDefault(SCHEDULED, 0L) + figures.getOrDefault(PREPARED, 0L);
     }
 
     /** Returns these statistics as they will be {@code ms} later if nothing happens: only the ages grow. */

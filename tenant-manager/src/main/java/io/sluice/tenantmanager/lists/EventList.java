@@ -34,6 +34,8 @@ public final class EventList {
             Event.Kind.CLIENT_REFUSED,
             Event.Kind.LINK_STALLED,
             Event.Kind.FORWARDING_STALLED,
+            Event.Kind.PREPARED_PARKED,
+            Event.Kind.FORWARDING_STALLED,
             Event.Kind.LINK_GAP,
             Event.Kind.MESSAGES_DROPPED);
 

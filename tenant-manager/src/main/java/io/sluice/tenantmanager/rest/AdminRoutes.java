@@ -30,6 +30,7 @@ import io.sluice.tenantmanager.rest.monitoring.NowHandlers;
 import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
 import io.sluice.tenantmanager.rest.queues.ConsumerGroupHandler;
+import io.sluice.tenantmanager.rest.queues.DecisionHandlers;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
 import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
@@ -130,7 +131,7 @@ public final class AdminRoutes {
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
         new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
-        handlers.put("peek", new MessageHandlers(vertx, control, admission, shards, figures.pages())::peek);
+        new MessageHandlers(vertx, control, admission, shards, figures.pages()).addTo(handlers);
         addShardState(handlers, control, changes, shards);
         RedriveArrivals arrivals = new RedriveArrivals(vertx, control.state(), shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards), arrivals));
@@ -362,6 +363,7 @@ public final class AdminRoutes {
         handlers.put("seekSubscription", subscriptions::seek);
         new ExpiryHandlers(state, changes, shards).addTo(handlers);
         new TransactionHandlers(state, changes, shards).addTo(handlers);
+        new DecisionHandlers(state, changes, shards).addTo(handlers);
         new OffboardingHandlers(control, changes, shards).addTo(handlers);
         new DeletionHandlers(control, changes, shards).addTo(handlers);
         LocalsHandlers locals = new LocalsHandlers(state, changes, shards);

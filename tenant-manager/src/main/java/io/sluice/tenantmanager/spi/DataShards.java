@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.spi;
 
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ForeignImage;
@@ -16,6 +17,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.SubscriptionList;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.TenantCounts;
+import io.sluice.queuegroups.api.command.DecideCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -68,6 +70,9 @@ public interface DataShards {
 
     /** Sends single messages back, or drops them; completes with how many went. */
     Future<Long> pick(int shard, long tenantId, long groupId, PickMessagesCommand pick);
+
+    /** Decides a scheduled or prepared message of a home group. Only from format version 6 on. */
+    Future<DeferralOutcome> decide(int shard, long tenantId, long groupId, DecideCommand decide);
 
     /** Has a group's shard move it to another one, or goes on with that, and answers within seconds how far it is. */
     Future<MoveProgress> moveGroup(int shard, MoveOrder order);

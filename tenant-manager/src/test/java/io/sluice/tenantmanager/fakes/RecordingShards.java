@@ -5,6 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.sluice.protocol.BindingSpec;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.ExchangeType;
 import io.sluice.protocol.Message;
@@ -14,6 +16,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.ConsumerGroupPage;
+import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
@@ -46,6 +49,7 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.queuegroups.api.UsePage;
+import io.sluice.queuegroups.api.command.DecideCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -59,6 +63,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -327,6 +332,27 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
+    public Future<DeferralOutcome> decide(int shard, long tenantId, long groupId, DecideCommand decide) {
+        DeferralOutcome outcome = switch (decide.decision()) {
+            case CANCEL -> DeferralOutcome.CANCELLED;
+            case COMMIT -> DeferralOutcome.COMMITTED;
+            case ROLL_BACK -> DeferralOutcome.ROLLED_BACK;
+        };
+        return shard == failingShard ? Future.failedFuture("shard has no leader") : Future.succeededFuture(outcome);
+    }
+
+    /** One message with the body {@code four}. */
+    private static DeferredPage deferred(DeferredPage.Query query) {
+        Deferral deferral = query.part() == DeferredPage.Part.PREPARED
+                ? Deferral.prepared("a", "shop", 1).inPartition(0)
+                : Deferral.afterDelay("a", 1);
+        ByteBuffer plain =
+                ByteBuffer.allocate(10).putInt(6).putShort((short) 0).put("four".getBytes(StandardCharsets.UTF_8));
+        var item = new DeferredPage.Item(query.queueId(), "q", 1, 2, 0, false, 30, deferral.attachTo(plain.flip()));
+        return new DeferredPage(List.of(item), new DeferredPage.Cursor(2, 1));
+    }
+
+    @Override
     public Future<List<SubscriptionStats>> subscriptions(int shard, long groupId, long queueId, String after, int max) {
         List<SubscriptionStats> all = List.of(
                 new SubscriptionStats("audit", "#", true, false, 0, 9, 900, 80, 0, 4),
@@ -367,6 +393,8 @@ public final class RecordingShards implements DataShards {
     private Future<?> answer(int shard, Record query) {
         if (query instanceof Peek peek) {
             return peek(peek);
+        } else if (query instanceof DeferredPage.Query asked) {
+            return unless(shard == failingShard, deferred(asked));
         } else if (query instanceof UsagePage.Query usage) {
             return Future.succeededFuture(UsagePage.empty(usage));
         } else if (query instanceof ConsumerGroupPage.Query || query instanceof TransactionPage.Query) {

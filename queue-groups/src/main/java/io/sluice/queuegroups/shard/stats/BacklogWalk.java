@@ -36,6 +36,7 @@ final class BacklogWalk {
     private static final int DEFINITIONS_PER_UNIT = 10;
     private static final int MAX_EPISODES_OF_A_QUEUE = 100;
     private static final int MAX_HUNG_EVENTS_OF_A_TENANT = 5;
+    private static final int MAX_PARKED_EVENTS_OF_A_TENANT = 5;
     private static final long OLD_MS = 60_000;
     private static final long PROGRESS_MS = 60_000;
     private static final long EPISODE_MS = 5 * 60_000;
@@ -144,7 +145,8 @@ final class BacklogWalk {
     }
 
     /** The queue that a walk has reached. */
-    private record Visit(long queueId, long tenantId, QueueTraffic.Place place, QueueStats stats) {}
+    private record Visit(
+            long queueId, long tenantId, QueueTraffic.Place place, QueueStats stats, DeferredBacklog deferred) {}
 
     /** One walk. */
     private final class Round {
@@ -156,6 +158,7 @@ final class BacklogWalk {
         private final LongSet stuckIds = new LongOpenHashSet();
         private final LongSet unattendedIds = new LongOpenHashSet();
         private final Map<Long, Long> hungCounts = new HashMap<>();
+        private final Map<Long, Long> parkedCounts = new HashMap<>();
         private final Allowance marked = new Allowance();
         private Long2LongMap.@Nullable Entry at = firstFrom(Long.MIN_VALUE);
         private @Nullable Visit visit;
@@ -216,7 +219,8 @@ final class BacklogWalk {
                     queueId,
                     tenantId,
                     QueueTraffic.Place.of(shard, node.currentName(tenantId), machine, groupId, queueId),
-                    machine.queues().backlogStats(groupId, queueId, stats).agedBy(idleMs));
+                    machine.queues().backlogStats(groupId, queueId, stats).agedBy(idleMs),
+                    DeferredBacklog.of(machine, groupId, queueId, nowMs));
         }
 
         private void judgeSubscription(Visit topic, ConsumerBacklog backlog, long machineMs, long nowMs) {
@@ -271,8 +275,9 @@ final class BacklogWalk {
             long hungMs = backlog.paused() ? 0 : hung.hungMs(tenantId, key, backlog, waits, nowMs);
             boolean paused = backlog.paused() && backlog.ready() > 0;
             Signs signs = new Signs(unattended || old || hungMs > 0, unattended, hungMs, paused, recent);
-            if (!signs.equals(Signs.NONE) || (subscription == null && queue.stats.failing() > 0)) {
-                list(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs));
+            DeferredBacklog deferred = subscription == null ? queue.deferred : DeferredBacklog.NONE;
+            if (!signs.equals(Signs.NONE) || deferred.isLate() || (subscription == null && queue.stats.failing() > 0)) {
+                list(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs, deferred));
             }
         }
 
@@ -290,6 +295,10 @@ final class BacklogWalk {
             if (item.signs().hungMs() > 0
                     && hungCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_HUNG_EVENTS_OF_A_TENANT) {
                 node.stuck().reportHung(item);
+            }
+            if (item.deferred().parked() > 0
+                    && parkedCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_PARKED_EVENTS_OF_A_TENANT) {
+                node.stuck().reportParked(item);
             }
         }
 

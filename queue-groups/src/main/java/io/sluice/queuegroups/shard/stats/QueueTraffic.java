@@ -56,7 +56,11 @@ public final class QueueTraffic {
             new Meters.Column("sluice_queue_paused", "1 while messages wait in a paused queue"),
             new Meters.Column("sluice_queue_failing", "Messages that failed maxDeliveries times and stay"),
             new Meters.Column("sluice_queue_new_drops", "Messages that recently expired or overflowed"),
-            new Meters.Column("sluice_queue_new_rejections", "Publishes that recently found the queue full"));
+            new Meters.Column("sluice_queue_new_rejections", "Publishes that recently found the queue full"),
+            new Meters.Column("sluice_queue_scheduled", "Scheduled messages that are not due"),
+            new Meters.Column("sluice_queue_prepared", "Prepared messages that wait for a commit or rollback"),
+            new Meters.Column("sluice_queue_parked", "Prepared messages whose owner is no longer asked"),
+            new Meters.Column("sluice_queue_oldest_prepared_age_seconds", "Age of the oldest prepared message"));
 
     private final LongSupplier steadyMs;
     private final IntFunction<List<StuckItem>> stuck;
@@ -108,7 +112,7 @@ public final class QueueTraffic {
         }
     }
 
-    private record Flow(Place place, QueueStats stats, long seenMs, Mark older, Mark newer) {
+    private record Flow(Place place, QueueStats stats, DeferredBacklog deferred, long seenMs, Mark older, Mark newer) {
         QueueStats statsAt(long nowMs) {
             return stats.agedBy(nowMs - seenMs);
         }
@@ -139,7 +143,12 @@ public final class QueueTraffic {
      * @param before what it was when it was looked at last
      * @param now without what a stream only retains; null where it is gone
      */
-    void changed(long queueId, Place place, @Nullable QueueStats before, @Nullable QueueStats now) {
+    void changed(
+            long queueId,
+            Place place,
+            @Nullable QueueStats before,
+            @Nullable QueueStats now,
+            DeferredBacklog deferred) {
         if (before == null || now == null) {
             flows.remove(queueId);
             return;
@@ -156,7 +165,7 @@ public final class QueueTraffic {
             older = nowMs - newer.atMs < 2 * WINDOW_MS ? newer : Mark.of(before, nowMs);
             newer = Mark.of(before, nowMs);
         }
-        flows.put(queueId, new Flow(place, now, nowMs, older, newer));
+        flows.put(queueId, new Flow(place, now, deferred, nowMs, older, newer));
     }
 
     /**
@@ -205,7 +214,7 @@ public final class QueueTraffic {
                                     <= item.queue().accepted() + item.queue().left()
                     ? item.queue()
                     : flow.statsAt(steadyMs.getAsLong());
-            rows.add(row(item.place(), stats, item.signs()));
+            rows.add(row(item.place(), stats, item.signs(), item.deferred()));
         }
         rows.addAll(busiest(max, taken));
         return rows;
@@ -226,14 +235,19 @@ public final class QueueTraffic {
         busiest.forEach(entry -> {
             ids.add(entry.getKey());
             if (!taken.contains(entry.getKey())) {
-                rows.add(row(entry.getValue().place, entry.getValue().statsAt(nowMs), StuckItem.Signs.NONE));
+                Flow flow = entry.getValue();
+                rows.add(row(
+                        flow.place,
+                        flow.statsAt(nowMs),
+                        StuckItem.Signs.NONE,
+                        flow.deferred.agedBy(nowMs - flow.seenMs)));
             }
         });
         shown = ids;
         return rows;
     }
 
-    private static Meters.Row row(Place place, QueueStats stats, StuckItem.Signs signs) {
+    private static Meters.Row row(Place place, QueueStats stats, StuckItem.Signs signs, DeferredBacklog deferred) {
         long waiting = stats.ready() + stats.delayed();
         return new Meters.Row(
                 place.labels(),
@@ -253,6 +267,10 @@ public final class QueueTraffic {
                         signs.paused() ? 1.0 : 0.0,
                         (double) stats.failing(),
                         (double) signs.recent().drops(),
-                        (double) signs.recent().rejections()));
+                        (double) signs.recent().rejections(),
+                        (double) deferred.scheduled(),
+                        (double) deferred.prepared(),
+                        (double) deferred.parked(),
+                        deferred.oldestPreparedAgeMs() / MS_PER_SECOND));
     }
 }

@@ -219,19 +219,33 @@ public final class ShardStats implements ChangeVisitor {
                 queueId,
                 isNews && stats != null ? dropped.count(machine(), groupId, queueId, tenantId, before, stats) : 0);
         noteLosses(groupId, queueId, isNews, before, stats);
+        DeferredBacklog deferred =
+                DeferredBacklog.of(machine(), groupId, queueId, machine().timeMs());
+        long pendingCount = level.backlog() + deferred.prepared();
         walk.note(
                 groupId,
                 queueId,
                 stats != null
-                        && stats.ready() + stats.delayed() + stats.unacked() + stats.failing() + level.backlog() > 0);
+                        && stats.ready() + stats.delayed() + stats.unacked() + stats.failing() + pendingCount > 0);
         if (leads && stats != null && stats.ready() > 0) {
             dropped.lookForHoldUp(machine(), tenantId, groupId, queueId);
         }
-        boolean hasSeries = !LocalQueueIds.isLocal(queueId);
+
         if (leads) {
             node.traffic()
-                    .changed(queueId, place(tenantId, groupId, queueId), before == null ? stats : before, waiting);
+                    .changed(
+                            queueId,
+                            place(tenantId, groupId, queueId),
+                            before == null ? stats : before,
+                            waiting,
+                            deferred);
         }
+        noteSubscribers(tenantId, groupId, queueId);
+        noteStream(tenantId, new QueueId(groupId, queueId));
+    }
+
+    private void noteSubscribers(long tenantId, long groupId, long queueId) {
+        boolean hasSeries = !LocalQueueIds.isLocal(queueId);
         List<SubscriptionStats> named =
                 machine().queues().subscriptions(groupId, queueId, "", SubscriptionLags.MAX_OF_A_TOPIC);
         if (named.isEmpty() || !hasSeries) {
@@ -243,7 +257,6 @@ public final class ShardStats implements ChangeVisitor {
         List<Held> held = new ArrayList<>();
         machine().consumers().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
         consumers.put(queueId, held);
-        noteStream(tenantId, new QueueId(groupId, queueId));
     }
 
     /** Every replica takes what subscriptions have noted, so that a new leader finds nothing old. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param queue the queue's statistics, without the messages that a stream only retains
  * @param subscription null for a queue
+ * @param deferred empty for a subscription
  */
 record StuckItem(
         Key key,
@@ -16,7 +17,8 @@ record StuckItem(
         QueueTraffic.Place place,
         QueueStats queue,
         @Nullable SubscriptionStats subscription,
-        Signs signs) {
+        Signs signs,
+        DeferredBacklog deferred) {
     /** The alarm for an old backlog fires at 15 minutes. */
     private static final long URGENT_AGE_MS = 10 * 60_000;
 
@@ -50,7 +52,11 @@ record StuckItem(
 
     /** Whether an alert that names the item needs its series now or soon. */
     boolean isUrgent() {
-        return isNeglected() || signs.paused || signs.recent.drops > 0 || signs.recent.rejections > 0;
+        return isNeglected()
+                || deferred.isLate()
+                || signs.paused
+                || signs.recent.drops > 0
+                || signs.recent.rejections > 0;
     }
 
     /** Whether the item is urgent because of its consumers. A pause or a limit may be what its owner intends. */

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.stats;
 import io.sluice.metrics.Event;
 import io.sluice.metrics.Events;
 import io.sluice.metrics.Meters;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.TenantLookup;
@@ -90,6 +91,13 @@ public final class StuckItems {
                 + " has not acked its oldest message for over a minute. Restart the consumer if it hangs. If jobs take"
                 + " that long, set the queue's ackTimeoutMs above the longest job.";
         events.happened(Event.Kind.CONSUMER_HUNG, tenants.name(item.tenantId()), queue, text, 1);
+    }
+
+    void reportParked(StuckItem item) {
+        String queue = Partitions.plain(item.place().address());
+        String text = "A prepared message of " + queue + " is parked: its owner was asked " + Deferral.MAX_CHECKS
+                + " times and did not decide. Find it with `sluice prepared list`, and commit it or roll it back.";
+        events.happened(Event.Kind.PREPARED_PARKED, tenants.name(item.tenantId()), queue, text, 1);
     }
 
     /** The shards that lead here and have been walked; at least 1. */

@@ -39,7 +39,7 @@ class QueueTrafficTest {
                     QueueStats before = stats(accepted[queue]);
                     accepted[queue] += perSecond[queue] / 2;
                     Place place = new Place(0, () -> "acme", "orders/" + queue, false, "");
-                    traffic.changed(queue, place, before, stats(accepted[queue]));
+                    traffic.changed(queue, place, before, stats(accepted[queue]), DeferredBacklog.NONE);
                 }
             }
         }
@@ -67,7 +67,8 @@ class QueueTrafficTest {
     @Test
     void queuesWithoutTrafficLeaveCapacityForABusyOne() {
         for (int id = 10; id < 10 + QueueTraffic.MAX; id++) {
-            traffic.changed(id, new Place(0, () -> "acme", "idle/" + id, false, ""), stats(0), stats(0));
+            traffic.changed(
+                    id, new Place(0, () -> "acme", "idle/" + id, false, ""), stats(0), stats(0), DeferredBacklog.NONE);
         }
         flow(10, 100);
         assertThat(in(0)).isCloseTo(100, within(10.0));
@@ -75,7 +76,12 @@ class QueueTrafficTest {
 
     @Test
     void whatAQueueHadBeforeItsShardLedHereIsNoTraffic() {
-        traffic.changed(1, new Place(0, () -> "acme", "orders/1", false, ""), stats(1_000_000), stats(1_000_000));
+        traffic.changed(
+                1,
+                new Place(0, () -> "acme", "orders/1", false, ""),
+                stats(1_000_000),
+                stats(1_000_000),
+                DeferredBacklog.NONE);
         assertThat(traffic.in(1, stats(1_000_000))).isZero();
     }
 
@@ -108,7 +114,14 @@ class QueueTrafficTest {
         flow(20, 100, 80, 1_000);
         for (int queue : List.of(7, 2)) {
             Place place = new Place(0, () -> "acme", "orders/" + queue, false, "");
-            stuck.add(new StuckItem(new StuckItem.Key(queue, ""), 1, place, stats(0), null, StuckItem.Signs.NONE));
+            stuck.add(new StuckItem(
+                    new StuckItem.Key(queue, ""),
+                    1,
+                    place,
+                    stats(0),
+                    null,
+                    StuckItem.Signs.NONE,
+                    DeferredBacklog.NONE));
         }
 
         assertThat(busiest(2)).containsExactly("orders/7", "orders/2", "orders/0");

@@ -28,7 +28,7 @@ final class ShortlistTest {
 
     private void add(long tenantId, long queueId, Signs signs) {
         var place = new QueueTraffic.Place(0, () -> "t", "g/q", false, "");
-        list.add(new StuckItem(new Key(queueId, ""), tenantId, place, STATS, null, signs));
+        list.add(new StuckItem(new Key(queueId, ""), tenantId, place, STATS, null, signs, DeferredBacklog.NONE));
     }
 
     private List<Long> best() {

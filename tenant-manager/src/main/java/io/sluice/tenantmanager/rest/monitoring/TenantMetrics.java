@@ -182,6 +182,23 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
             text.add("queue_consumed_total", row.getLong("consumed"), "queue", queue);
         }
         text.add("queue_oldest_age_seconds", row.getLong("oldestWaitingMs") / 1e3, "queue", queue);
+        addDeferred(text, queue, row);
+    }
+
+    /** Few queues have such messages, so the others get no series. */
+    private static void addDeferred(PrometheusText text, String queue, JsonObject row) {
+        if (row.containsKey(QueueDetails.SCHEDULED)) {
+            text.add("queue_scheduled", row.getLong(QueueDetails.SCHEDULED), "queue", queue);
+        }
+        if (row.containsKey(QueueDetails.PREPARED)) {
+            text.add("queue_prepared", row.getLong(QueueDetails.PREPARED), "queue", queue);
+            text.add("queue_parked", row.getLong(QueueDetails.PARKED, 0L), "queue", queue);
+            text.add(
+                    "queue_oldest_prepared_age_seconds",
+                    row.getLong(QueueDetails.OLDEST_PREPARED_MS) / 1e3,
+                    "queue",
+                    queue);
+        }
     }
 
     private static void addSubscription(PrometheusText text, String queue, SubscriptionStats each) {

@@ -2,9 +2,11 @@ package io.sluice.tenantmanager.rest.queues;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.DeferredPage;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.TenantView;
@@ -13,10 +15,10 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.QueuePath;
 import io.sluice.tenantmanager.rest.request.Request;
-import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.inspect.TemporaryQueueLookup;
 import io.sluice.tenantmanager.spi.BodyMemory;
@@ -25,16 +27,18 @@ import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the messages of a defined or temporary queue, and searches them. */
+/** Looks at the messages of a defined or temporary queue, searches them, and lists its deferred ones. */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
     private static final long MAX_LOAN_SEND_MS = 10_000;
@@ -61,7 +65,29 @@ public final class MessageHandlers {
         this.shards = shards;
     }
 
-    public void peek(Request request) {
+    public void addTo(Map<String, Consumer<Request>> handlers) {
+        handlers.put("peek", this::peek);
+        handlers.put("listScheduled", request -> listDeferred(request, DeferredPage.Part.SCHEDULED));
+        handlers.put("listPrepared", request -> listDeferred(request, DeferredPage.Part.PREPARED));
+    }
+
+    private void listDeferred(Request request, DeferredPage.Part part) {
+        QueuePath at = DecisionHandlers.homeOf(state, request);
+        DeferredPage.Cursor after = DeferredPage.Cursor.parse(request.parameter("after", ""));
+        if (after == null) {
+            throw Declined.invalid("after", "must be the field next of the page before");
+        }
+        int limit = request.intParameter("limit", DEFAULT_MESSAGES);
+        QueueId queue = new QueueId(at.group().id(), at.queue().id());
+        DeferredPage.Query query = DeferredPage.Query.of(at.tenant().id(), queue, part, after, limit, false);
+        start(request, at, limit, () -> new DeferredRead(shards, at.group(), query, showsContent(request)));
+    }
+
+    private static boolean showsContent(Request request) {
+        return !request.caller().isOperator();
+    }
+
+    private void peek(Request request) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = request.group(tenant);
         PageQuery wish = new PageQuery(
@@ -98,17 +124,22 @@ public final class MessageHandlers {
     }
 
     private void peek(Request request, QueuePath at, PageQuery wish) {
-        long tenantId = at.tenant().id();
         Peek peek = new Peek(
-                tenantId,
+                at.tenant().id(),
                 at.group().id(),
                 at.queue().id(),
                 Peek.Part.valueOf(request.parameter("state", "ready").toUpperCase(Locale.ROOT)),
                 wish.after,
                 wish.isSearch ? MessageSearch.STEP_MESSAGES : wish.limit,
-                !request.caller().isOperator(),
+                showsContent(request),
                 wish.isSearch && state.has(FormatFeature.BROKER_PROTOCOLS));
-        if (peek.content() && !busy.add(tenantId)) {
+        start(request, at, wish.limit, () -> new PeekWalk(shards, at.parts(), peek));
+    }
+
+    /** Serves a page within the tenant's memory and delivery rates. */
+    private void start(Request request, QueuePath at, int limit, Supplier<PageSource> sources) {
+        long tenantId = at.tenant().id();
+        if (showsContent(request) && !busy.add(tenantId)) {
             request.refuse(new Problem(
                     429,
                     ErrorCode.THROTTLED.name(),
@@ -120,29 +151,29 @@ public final class MessageHandlers {
         }
         TenantView view = directory.tenant(tenantId);
         PageCharge charge = new PageCharge(memory, tenantId, view == null ? 1 : view.weight());
-        PageRequest page = new PageRequest(request, at, peek, wish.limit);
+        PageRequest page = new PageRequest(request, at, sources, limit);
         page.serveOrWait(charge).eventually(() -> page.paid).onComplete(over -> {
-            if (peek.content()) {
+            if (showsContent(request)) {
                 busy.remove(tenantId);
             }
         });
     }
 
-    /** One peek or search. <em>Confined to:</em> one thread at a time. */
+    /** One peek, search or list. <em>Confined to:</em> one thread at a time. */
     private final class PageRequest {
         private final Request request;
         private final QueuePath at;
-        private final Peek peek;
+        private final Supplier<PageSource> sources;
         private final int limit;
         private boolean hasLoan;
 
         /** Completes when the tenant's rates have covered the messages that were read. */
         private Future<?> paid = Future.succeededFuture();
 
-        PageRequest(Request request, QueuePath at, Peek peek, int limit) {
+        PageRequest(Request request, QueuePath at, Supplier<PageSource> sources, int limit) {
             this.request = request;
             this.at = at;
-            this.peek = peek;
+            this.sources = sources;
             this.limit = limit;
         }
 
@@ -159,12 +190,12 @@ public final class MessageHandlers {
 
         /** Completes once the client's socket has taken the response, or with false if the memory was refused. */
         private Future<Boolean> serve(PageCharge charge) {
-            if (peek.content() && !charge.coverRead()) {
+            if (showsContent(request) && !charge.coverRead()) {
                 return Future.succeededFuture(false);
             }
             MessageSearch search = MessageSearch.of(request);
-            PeekWalk walk = new PeekWalk(shards, at.parts(), peek);
-            return walk.read()
+            PageSource source = sources.get();
+            return source.read()
                     .onFailure(failure -> request.shardFailed(at.group(), failure))
                     .compose(read -> request.offLoop(() -> Optional.ofNullable(charge.select(read, search, limit)))
                             .onFailure(request.ctx()::fail)
@@ -172,7 +203,7 @@ public final class MessageHandlers {
                                 long waitMs = payFor(read, search);
                                 return shown.isEmpty()
                                         ? Future.succeededFuture(false)
-                                        : respond(walk, search, shown.get(), waitMs)
+                                        : respond(source, search, shown.get(), waitMs)
                                                 .map(true);
                             }))
                     .andThen(ended -> charge.close());
@@ -185,19 +216,22 @@ public final class MessageHandlers {
 
         /** A read counts also if it is dropped, since its client may disconnect before the next one. */
         private long payFor(PeekedMessages read, @Nullable MessageSearch search) {
-            long waitMs = peek.content() ? pay(peek, read.messages(), search == null ? 0 : search.plainBytes()) : 0;
+            long waitMs = showsContent(request)
+                    ? pay(at.tenant().id(), read.messages(), search == null ? 0 : search.plainBytes())
+                    : 0;
             if (waitMs > 0) {
                 paid = vertx.timer(waitMs);
             }
             return waitMs;
         }
 
-        private Future<Void> respond(PeekWalk walk, @Nullable MessageSearch search, PeekedMessages shown, long waitMs) {
+        private Future<Void> respond(
+                PageSource source, @Nullable MessageSearch search, PeekedMessages shown, long waitMs) {
             Future<Void> sent = request.answer(
                     200,
                     () -> search == null
-                            ? page(walk, shown)
-                            : page(walk, shown)
+                            ? source.page(shown)
+                            : source.page(shown)
                                     .put("examined", search.examinedCount())
                                     .put("unread", search.unreadCount())
                                     .put("waitMs", waitMs));
@@ -210,17 +244,11 @@ public final class MessageHandlers {
     }
 
     /** What was read counts as delivered, or looking would be a way around the tenant's rates. Returns the wait. */
-    private long pay(Peek peek, List<InspectedMessage> messages, long moreBytes) {
+    private long pay(long tenantId, List<InspectedMessage> messages, long moreBytes) {
         long bytes = messages.stream()
                 .mapToLong(message -> message.content().remaining())
                 .sum();
-        Verdict verdict = admission.gate(peek.tenantId()).takeDeliver(messages.size(), bytes + moreBytes);
+        Verdict verdict = admission.gate(tenantId).takeDeliver(messages.size(), bytes + moreBytes);
         return verdict instanceof Verdict.Paced paced ? TimeUnit.NANOSECONDS.toMillis(paced.waitNs()) : 0;
-    }
-
-    private static JsonObject page(PeekWalk walk, PeekedMessages peeked) {
-        return new JsonObject()
-                .put("messages", Views.array(peeked.messages(), walk::view))
-                .put("next", peeked.next() == 0 ? null : peeked.next());
     }
 }

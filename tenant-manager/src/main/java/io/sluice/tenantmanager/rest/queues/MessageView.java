@@ -50,7 +50,8 @@ final class MessageView {
                 .put("failures", letter.failureCount());
     }
 
-    private static void content(ByteBuffer content, JsonObject json) {
+    /** Adds the key, the headers and the body. */
+    static void content(ByteBuffer content, JsonObject json) {
         int flags = MessageFormat.flags(content, 0);
         if ((flags & MessageFormat.HAS_KEY) != 0) {
             json.put("key", MessageFormat.key(content, 0));

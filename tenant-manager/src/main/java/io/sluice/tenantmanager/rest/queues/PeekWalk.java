@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.inspect.PartitionCalls;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
-final class PeekWalk {
+final class PeekWalk implements PageSource {
     private static final int ENOUGH_BYTES = 1 << 20;
     private static final long SHARD_TIMEOUT_MS = 10_000;
 
@@ -42,7 +43,8 @@ final class PeekWalk {
         this.stride = parts.size() == 1 ? 1 : Partitions.MAX_COUNT;
     }
 
-    Future<PeekedMessages> read() {
+    @Override
+    public Future<PeekedMessages> read() {
         return Future.future(page -> read((int) (wanted.after() % stride), wanted.after() / stride, page));
     }
 
@@ -79,8 +81,15 @@ final class PeekWalk {
                 });
     }
 
+    @Override
+    public JsonObject page(PeekedMessages shown) {
+        return new JsonObject()
+                .put("messages", Views.array(shown.messages(), this::view))
+                .put("next", shown.next() == 0 ? null : shown.next());
+    }
+
     /** Shows a message of this walk with its position in its partition. */
-    JsonObject view(InspectedMessage message) {
+    private JsonObject view(InspectedMessage message) {
         QueuePart part = parts.get((int) (message.place() % stride));
         // What is delayed has no position yet, and what consumers have cannot be picked.
         JsonObject view = MessageView.of(at(message.place() / stride, message), wanted.part() == Peek.Part.READY);

@@ -11,7 +11,7 @@ enum QueueActivity {
     STUCK,
     /** The queue has no statistics, so it may be stuck too. */
     UNKNOWN,
-    /** Messages wait, are unacked, arrive or leave. */
+    /** Messages wait, are scheduled, prepared or unacked, arrive or leave. */
     BUSY,
     IDLE;
 
@@ -38,7 +38,11 @@ enum QueueActivity {
     /** Returns the queue's backlog plus a minute of its traffic, in messages. */
     private static double load(JsonObject row) {
         double perSecond = Math.max(row.getDouble("inPerSecond", 0.0), row.getDouble("outPerSecond", 0.0));
-        return row.getDouble(QueueDetails.WAITING, 0.0) + row.getDouble("unacked", 0.0) + TRAFFIC_SECONDS * perSecond;
+        double deferred = row.getDouble(QueueDetails.SCHEDULED, 0.0) + row.getDouble(QueueDetails.PREPARED, 0.0);
+        return row.getDouble(QueueDetails.WAITING, 0.0)
+                + row.getDouble("unacked", 0.0)
+                + deferred
+                + TRAFFIC_SECONDS * perSecond;
     }
 
     String label() {

@@ -40,7 +40,7 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
      * How far a merge is.
      *
      * @param remaining the messages that have yet to go
-     * @param delayed those of them that are not due
+     * @param delayed those of them that are not due, or still wait for a commit
      * @param finished whether its source is gone
      */
     public record Progress(long remaining, long delayed, boolean finished) {}
@@ -141,14 +141,8 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
                         .sum())
                 .compose(left -> new PartitionStats(shards)
                         .all(parts)
-                        .map(reports -> new Progress(
-                                left,
-                                Math.min(
-                                        left,
-                                        PartitionSums.of(reports)
-                                                .details()
-                                                .stats()
-                                                .delayed()),
-                                false)));
+                        .map(reports -> PartitionSums.of(reports).details())
+                        .map(all -> new Progress(
+                                left, Math.min(left, all.stats().delayed() + all.deferredMessages()), false)));
     }
 }

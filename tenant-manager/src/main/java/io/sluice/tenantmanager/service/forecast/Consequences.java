@@ -84,6 +84,7 @@ public final class Consequences {
         List<ConsequenceQuery> questions =
                 new ArrayList<>(routes.about(command, before).toList());
         deletions.about(command, before).forEach(questions::add);
+        new DeferredNotes(control.state(), shards).about(command, before).forEach(questions::add);
         List<Consequence> known = new ArrayList<>(deletions.known(command, before));
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));

@@ -16,7 +16,9 @@ import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -81,18 +83,38 @@ public final class ContentCounter {
             return Future.succeededFuture(before);
         }
         int end = Math.min(ids.size(), QUEUES_A_QUESTION);
-        return shards.stats(group.shard(), ids.subList(0, end)).compose(reports -> {
-            TenantContents sum = before;
-            for (Report report : reports.values()) {
-                long forwarding = state.has(FormatFeature.KEPT_RESULTS)
-                        ? 0
-                        : report.details().figures().getOrDefault("forwarding", 0L);
-                sum = sum.plus(
-                        messages(report.details()) + forwarding,
-                        report.details().stats().bytes());
+        return shards.stats(group.shard(), ids.subList(0, end))
+                .compose(reports -> addReports(before, group, reports))
+                .compose(sum -> addQueues(sum, group, ids.subList(end, ids.size())));
+    }
+
+    /** Only a survey has the bytes of scheduled and prepared messages, so it counts the bytes of their queues. */
+    private Future<TenantContents> addReports(TenantContents before, GroupRecord group, Map<Long, Report> reports) {
+        TenantContents sum = before;
+        List<QueueSurvey.Proposed> deferring = new ArrayList<>();
+        for (Map.Entry<Long, Report> each : reports.entrySet()) {
+            QueueDetails details = each.getValue().details();
+            long deferred = details.deferredMessages();
+            long forwarding = state.has(FormatFeature.KEPT_RESULTS)
+                    ? 0
+                    : details.figures().getOrDefault("forwarding", 0L);
+            sum = sum.plus(
+                    messages(details) + forwarding + deferred,
+                    deferred > 0 ? 0 : details.stats().bytes());
+            if (deferred > 0) {
+                deferring.add(QueueSurvey.Proposed.unchanged(each.getKey()));
             }
-            return addQueues(sum, group, ids.subList(end, ids.size()));
-        });
+        }
+        TenantContents counted = sum;
+        return deferring.isEmpty()
+                ? Future.succeededFuture(counted)
+                : new Surveys(state, shards)
+                        .some(group, deferring)
+                        .map(survey -> counted.plus(
+                                0,
+                                survey.queues().stream()
+                                        .mapToLong(QueueSurvey.Surveyed::bytes)
+                                        .sum()));
     }
 
     private Future<TenantContents> addLocals(TenantContents before, GroupRecord group, String after) {

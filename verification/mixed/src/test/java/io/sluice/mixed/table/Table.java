@@ -12,11 +12,23 @@ import java.util.stream.Stream;
 
 /** The one table of operations. To extend it, add a {@link Row} to one of the classes that {@link #Table} names. */
 public final class Table {
+    private static final String NO_DEFERRALS =
+            "No operation schedules or prepares a message. DeferredAdminIT covers it.";
+
     /** The routes of {@code openapi.yaml} that are neither a GET nor in the table, each with its reason. */
     public static final Map<String, String> EXCUSED = Map.of(
-            "findRoute", "It is a POST for the sake of its body, and changes nothing.",
-            "addNode", "It needs a further process, and would change the cluster for all later runs. GrowIT covers it.",
-            "removeNode", "A removed node cannot return, and a cluster of three cannot lose one. GrowIT covers it.");
+            "findRoute",
+            "It is a POST for the sake of its body, and changes nothing.",
+            "cancelScheduled",
+            NO_DEFERRALS,
+            "commitPrepared",
+            NO_DEFERRALS,
+            "rollBackPrepared",
+            NO_DEFERRALS,
+            "addNode",
+            "It needs a further process, and would change the cluster for all later runs. GrowIT covers it.",
+            "removeNode",
+            "A removed node cannot return, and a cluster of three cannot lose one. GrowIT covers it.");
 
     private static final int SCENE_PERCENT = 11;
 

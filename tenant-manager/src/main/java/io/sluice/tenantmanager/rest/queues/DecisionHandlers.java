@@ -1,0 +1,59 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.QueuePath;
+import io.sluice.tenantmanager.rest.request.Request;
+import io.sluice.tenantmanager.service.change.DeferredDecisions;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Cancels scheduled messages, and commits or rolls back prepared ones. The id is in the body, since it may have any
+ * characters.
+ */
+public record DecisionHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
+    public void addTo(Map<String, Consumer<Request>> handlers) {
+        handlers.put("cancelScheduled", request -> decide(request, Decision.CANCEL, "cancelled"));
+        handlers.put("commitPrepared", request -> decide(request, Decision.COMMIT, "committed"));
+        handlers.put("rollBackPrepared", request -> decide(request, Decision.ROLL_BACK, "rolled-back"));
+    }
+
+    private void decide(Request request, Decision decision, String outcome) {
+        QueuePath at = homeOf(state, request);
+        String id = request.body().getString("id");
+        String problem = Deferral.nameProblem("id", id);
+        if (problem != null) {
+            throw Declined.invalid("id", problem);
+        }
+        changes.run(
+                request,
+                new DeferredDecisions(shards).decide(at.tenant(), new QueuePart(at.group(), at.queue()), decision, id),
+                JsonObject.of("queue", at.address(), "id", id, "outcome", outcome));
+    }
+
+    /**
+     * Returns the queue of a request about scheduled or prepared messages. Its group is a home group, since the routes
+     * accept no partition.
+     *
+     * @throws Declined if the queue is not defined, or the cluster's format is too old
+     */
+    static QueuePath homeOf(ControlState state, Request request) {
+        QueuePath at = QueuePath.find(state, request);
+        if (!state.has(FormatFeature.DEFERRED_MESSAGES)) {
+            throw Declined.invalid(
+                    "",
+                    "scheduled and prepared messages need format version " + FormatFeature.DEFERRED_MESSAGES.since()
+                            + ": " + FormatVersion.REMEDY);
+        }
+        return at;
+    }
+}

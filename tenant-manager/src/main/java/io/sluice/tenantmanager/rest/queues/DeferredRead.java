@@ -1,0 +1,92 @@
+package io.sluice.tenantmanager.rest.queues;
+
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.Partitioner;
+import io.sluice.queuegroups.api.DeferredPage;
+import io.sluice.queuegroups.api.InspectedMessage;
+import io.sluice.queuegroups.api.PeekedMessages;
+import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads one page of a queue's scheduled or prepared messages. The shard always sends their content, since it has their
+ * ids. Content that the caller may not see is dropped at once.
+ */
+final class DeferredRead implements PageSource {
+    private static final long SHARD_TIMEOUT_MS = 10_000;
+    private static final ByteBuffer NO_CONTENT = ByteBuffer.allocate(0);
+
+    private final DataShards shards;
+    private final GroupRecord home;
+    private final DeferredPage.Query query;
+    private final boolean showsContent;
+
+    /** The fields of each message apart from its content, by the message's place. */
+    private final List<JsonObject> heads = new ArrayList<>();
+
+    private DeferredPage.Cursor next = DeferredPage.Cursor.START;
+
+    DeferredRead(DataShards shards, GroupRecord home, DeferredPage.Query query, boolean showsContent) {
+        this.shards = shards;
+        this.home = home;
+        this.query = query;
+        this.showsContent = showsContent;
+    }
+
+    @Override
+    public Future<PeekedMessages> read() {
+        return shards.ask(home.shard(), ShardQuestion.DEFERRED, query)
+                .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .map(this::take);
+    }
+
+    private PeekedMessages take(DeferredPage page) {
+        List<InspectedMessage> messages = new ArrayList<>();
+        for (DeferredPage.Item item : page.items()) {
+            ByteBuffer content = showsContent ? item.content() : NO_CONTENT;
+            messages.add(new InspectedMessage(heads.size(), 0, 0, item.storedMs(), 0, item.bytes(), null, content));
+            heads.add(head(item));
+        }
+        next = page.next();
+        return new PeekedMessages(messages, 0);
+    }
+
+    private static JsonObject head(DeferredPage.Item item) {
+        Deferral deferral = item.deferral();
+        JsonObject head = new JsonObject()
+                .put("id", deferral.id())
+                .put("stored", Views.time(item.storedMs()))
+                .put("bytes", item.bytes());
+        if (deferral.partition() != Partitioner.ANY) {
+            head.put("partition", deferral.partition());
+        }
+        if (!deferral.isPrepared()) {
+            return head.put("due", Views.time(item.dueMs()));
+        }
+        head.put("owner", deferral.owner()).put("checks", item.checkCount()).put("parked", item.parked());
+        return item.parked() ? head : head.put("nextCheck", Views.time(item.dueMs()));
+    }
+
+    @Override
+    public JsonObject page(PeekedMessages shown) {
+        return new JsonObject()
+                .put("messages", Views.array(shown.messages(), this::view))
+                .put("next", next.equals(DeferredPage.Cursor.START) ? null : next.toText());
+    }
+
+    private JsonObject view(InspectedMessage message) {
+        JsonObject view = heads.get((int) message.place());
+        if (showsContent) {
+            MessageView.content(message.content(), view);
+        }
+        return view;
+    }
+}

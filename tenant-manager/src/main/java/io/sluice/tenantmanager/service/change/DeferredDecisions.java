@@ -1,0 +1,78 @@
+package io.sluice.tenantmanager.service.change;
+
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.queuegroups.api.command.DecideCommand;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.control.command.ControlCommand.Note;
+import io.sluice.tenantmanager.control.command.ControlResult.Refused;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.QueuePart;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.change.ChangeOrder.DirectResult;
+import io.sluice.tenantmanager.service.inspect.PartitionCalls;
+import io.sluice.tenantmanager.service.inspect.TransactionReader;
+import io.sluice.tenantmanager.spi.DataShards;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the {@link ChangeOrder}s that decide scheduled and prepared messages. An order succeeds only if the message
+ * has the requested outcome, be it through an earlier decision. Safe for any thread.
+ */
+public record DeferredDecisions(DataShards shards) {
+    /** @param home partition 0 of the queue */
+    public ChangeOrder decide(TenantRecord tenant, QueuePart home, Decision decision, String id) {
+        GroupRecord group = home.group();
+        String address = group.name() + "/" + home.queue().name();
+        String quoted = TransactionReader.quote(id);
+        String action = switch (decision) {
+            case CANCEL -> "cancel scheduled message";
+            case COMMIT -> "commit prepared message";
+            case ROLL_BACK -> "roll back prepared message";
+        };
+        DecideCommand command = new DecideCommand(
+                home.queue().id(), decision, id, ThreadLocalRandom.current().nextLong());
+        return new ChangeOrder.Direct(
+                new Note(action, tenant.name() + ":" + address, "id " + quoted),
+                key -> denied(key, group.name(), home.queue().name()),
+                null,
+                null,
+                ShardChanges.answered(
+                        group,
+                        () -> PartitionCalls.withTimeout(
+                                        group, shards.decide(group.shard(), tenant.id(), group.id(), command))
+                                .map(outcome -> result(decision, outcome, quoted + " of " + address))));
+    }
+
+    /** A publisher may decide here as it may through a client. */
+    private static @Nullable String denied(Principal key, String group, String queue) {
+        return key.permissions().mayPublish(group, queue) || key.permissions().mayManage(group, queue)
+                ? null
+                : "key '" + key.keyName() + "' needs the permission publish:" + group + "/" + queue + " or manage:"
+                        + group + "/" + queue + " for this";
+    }
+
+    private static DirectResult result(Decision decision, DeferralOutcome outcome, String name) {
+        String message = (decision == Decision.CANCEL ? "scheduled" : "prepared") + " message " + name;
+        return switch (outcome) {
+            case UNKNOWN ->
+                DirectResult.of(Refused.notFound("no " + message + " waits, and no outcome is remembered for it:"
+                        + " check the id; the message may also have been delivered or dropped earlier"));
+            case CANCELLED -> DirectResult.CHANGED;
+            case TOO_LATE -> conflict(message + " was already due, and is in its queue or on its way there");
+            case COMMITTED ->
+                decision == Decision.COMMIT
+                        ? DirectResult.CHANGED
+                        : conflict(message + " was already committed, and is in its queue or on its way there");
+            case ROLLED_BACK ->
+                decision == Decision.ROLL_BACK
+                        ? DirectResult.CHANGED
+                        : conflict(message + " was already rolled back: publish it again if it is needed");
+        };
+    }
+
+    private static DirectResult conflict(String text) {
+        return DirectResult.of(Refused.conflict("", text));
+    }
+}

@@ -1,0 +1,103 @@
+package io.sluice.tenantmanager.service.forecast;
+
+import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.QueueDetails;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.QueueReports.Report;
+import io.sluice.tenantmanager.control.command.ControlCommand;
+import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.control.tenants.GroupRecord;
+import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.service.inspect.Surveys;
+import io.sluice.tenantmanager.spi.DataShards;
+import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says how many of the messages that a purge or deletion drops are scheduled or prepared. No depth of a queue shows
+ * them, so its count would else be a surprise. Safe for any thread.
+ */
+record DeferredNotes(ControlState state, DataShards shards) {
+    private static final int MAX_QUEUES_OF_A_QUESTION = 100;
+
+    private record Counts(long scheduled, long prepared) {
+        Counts plus(Collection<Report> reports) {
+            return new Counts(
+                    scheduled + sum(reports, QueueDetails.SCHEDULED), prepared + sum(reports, QueueDetails.PREPARED));
+        }
+
+        private static long sum(Collection<Report> reports, String figure) {
+            return reports.stream()
+                    .mapToLong(each -> each.details().figures().getOrDefault(figure, 0L))
+                    .sum();
+        }
+    }
+
+    Stream<ConsequenceQuery> about(ControlCommand command, TenantRecord tenant) {
+        if (!state.has(FormatFeature.DEFERRED_MESSAGES)) {
+            return Stream.empty();
+        } else if (command instanceof KeepingCommand.RetireItem retire) {
+            return about(retire.forGood(), tenant);
+        } else if (command instanceof ControlCommand.DeleteGroup delete) {
+            return about(tenant.group(delete.group()), "", DeferredNotes::ofDeletion);
+        } else if (command instanceof ControlCommand.DeleteQueue delete) {
+            return about(tenant.group(delete.group()), delete.queue(), DeferredNotes::ofDeletion);
+        } else if (command instanceof ControlCommand.PurgeQueue purge) {
+            return about(tenant.group(purge.group()), purge.queue(), DeferredNotes::ofPurge);
+        }
+        return Stream.empty();
+    }
+
+    /** @param queue empty for all queues of the group */
+    private Stream<ConsequenceQuery> about(
+            @Nullable GroupRecord group, String queue, Function<Counts, Stream<String>> texts) {
+        if (group == null || group.holdsPartitions()) {
+            return Stream.empty();
+        }
+        String subject = group.name() + (queue.isEmpty() ? "" : "/" + queue);
+        List<QueueId> ids = group.queues().values().stream()
+                .filter(each -> queue.isEmpty() || each.name().equals(queue))
+                .map(each -> new QueueId(group.id(), each.id()))
+                .toList();
+        return Stream.of(new ConsequenceQuery(
+                group,
+                ConsequenceQuery.IfUnavailable.PASS,
+                () -> count(group, ids)
+                        .map(counts -> texts.apply(counts)
+                                .map(text -> Consequence.note(subject + ": " + text))
+                                .toList())
+                        // A failure must not make the shard's other questions count as unanswered.
+                        .otherwise(List.of())));
+    }
+
+    private Future<Counts> count(GroupRecord group, List<QueueId> ids) {
+        Future<Counts> all = Future.succeededFuture(new Counts(0, 0));
+        for (int from = 0; from < ids.size(); from += MAX_QUEUES_OF_A_QUESTION) {
+            List<QueueId> some = ids.subList(from, Math.min(ids.size(), from + MAX_QUEUES_OF_A_QUESTION));
+            all = all.compose(earlier -> Surveys.withTimeout(shards.stats(group.shard(), some))
+                    .map(reports -> earlier.plus(reports.values())));
+        }
+        return all;
+    }
+
+    private static Stream<String> ofDeletion(Counts counts) {
+        return Stream.concat(
+                unlessNone("the deletion includes ", counts.scheduled, "scheduled message"),
+                unlessNone("the deletion includes ", counts.prepared, "prepared message"));
+    }
+
+    private static Stream<String> ofPurge(Counts counts) {
+        return Stream.concat(
+                unlessNone("the purge includes ", counts.scheduled, "scheduled message"),
+                unlessNone("the purge leaves ", counts.prepared, "prepared message"));
+    }
+
+    private static Stream<String> unlessNone(String lead, long count, String noun) {
+        return count == 0 ? Stream.empty() : Stream.of(lead + Consequence.plural(count, noun));
+    }
+}
