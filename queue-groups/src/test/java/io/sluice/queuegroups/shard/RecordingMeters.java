@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.metrics.Events;
 import io.sluice.metrics.Meters;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.function.IntFunction;
  * node's own.
  */
 public final class RecordingMeters implements Meters {
+    private final Events events = new Events(() -> 0);
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
     private final Map<String, DoubleSupplier> gauges = new ConcurrentHashMap<>();
     private final Map<String, IntFunction<Map<String, Double>>> byName = new ConcurrentHashMap<>();
@@ -111,5 +113,10 @@ public final class RecordingMeters implements Meters {
                 count.add(times);
             }
         };
+    }
+
+    @Override
+    public Events events() {
+        return events;
     }
 }
