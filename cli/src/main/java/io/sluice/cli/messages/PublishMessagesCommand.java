@@ -105,6 +105,9 @@ public final class PublishMessagesCommand implements Callable<Integer> {
             description = "queue group of the messages that --ack names; needed if that group is in another shard")
     private @Nullable String ackGroup;
 
+    @Mixin
+    private ScheduleOptions schedule;
+
     @Spec
     private CommandSpec spec;
 
@@ -112,12 +115,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException {
         address = Addresses.mapped(address);
         String[] parts = Addresses.split(address);
-        if (skip < 0 || ttlMs < 0 || delayMs != null && delayMs < 0) {
-            throw new ParameterException(spec.commandLine(), "--skip, --ttl-ms, --delay-ms: must be 0 or more");
-        }
-        if (ackGroup != null && receipts.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack");
-        }
+        checkOptions();
         PrintWriter err = spec.commandLine().getErr();
         ConnectionNotes notes = new ConnectionNotes(err);
         CountDownLatch ended = new CountDownLatch(1);
@@ -132,13 +130,24 @@ public final class PublishMessagesCommand implements Callable<Integer> {
             if (!receipts.isEmpty()) {
                 return publishAndAck(client, publisher.transaction(), ackGroup == null ? parts[1] : address);
             }
-            Publishing publishing = new Publishing(client, publisher, parts[1], skip);
+            Publishing publishing = new Publishing(client, publisher, parts[1], skip, schedule);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(publishing, ended)));
             publishing.start(new Input());
             return finish(publishing, notes, new ProgressLine(err));
         } finally {
             ended.countDown();
         }
+    }
+
+    private void checkOptions() {
+        if (skip < 0 || ttlMs < 0 || delayMs != null && delayMs < 0) {
+            throw new ParameterException(spec.commandLine(), "--skip, --ttl-ms, --delay-ms: must be 0 or more");
+        } else if (ackGroup != null && receipts.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--ack-group: needs --ack");
+        } else if (schedule.isSet() && (mandatory || !receipts.isEmpty())) {
+            throw new ParameterException(spec.commandLine(), "--ack, --mandatory: not possible for scheduled messages");
+        }
+        schedule.check(messages.size());
     }
 
     /** Under this name, the permission to consume in the group is enough. */
@@ -170,7 +179,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
         }
     }
 
-    private static int finish(Publishing publishing, ConnectionNotes notes, ProgressLine progress)
+    private int finish(Publishing publishing, ConnectionNotes notes, ProgressLine progress)
             throws InterruptedException {
         while (!publishing.awaitEnd(TICK_MS)) {
             Throttle throttle = notes.throttle();
@@ -180,14 +189,17 @@ public final class PublishMessagesCommand implements Callable<Integer> {
             progress.update(() -> publishing.progress(throttle), throttle != null);
         }
         if (publishing.problem() != null) {
-            progress.end("sluice: " + publishing.describeStop());
+            String ids = schedule.isSet() && publishing.storedCount() > 0 ? "; " + schedule.describeIds() : "";
+            progress.end("sluice: " + publishing.describeStop() + ids);
             return 1;
         }
         long stored = publishing.storedCount();
         progress.end(
                 stored == 0
                         ? "nothing was published: the input has no messages"
-                        : "published " + Figures.count(stored) + ", each on disk");
+                        : schedule.isSet()
+                                ? "scheduled " + Figures.count(stored) + ", each on disk; " + schedule.describeIds()
+                                : "published " + Figures.count(stored) + ", each on disk");
         return 0;
     }
 

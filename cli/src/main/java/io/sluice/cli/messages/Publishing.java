@@ -7,6 +7,7 @@ import io.sluice.client.ClientListener.Throttle;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import java.io.IOException;
@@ -27,6 +28,7 @@ final class Publishing {
     private final SluiceClient client;
     private final Publisher publisher;
     private final String queue;
+    private final ScheduleOptions schedule;
     private final StoredMessages stored;
     private final CountDownLatch inputEnded = new CountDownLatch(1);
     private long taken;
@@ -50,7 +52,8 @@ final class Publishing {
         long number();
     }
 
-    Publishing(SluiceClient client, Publisher publisher, String queue, long skipped) {
+    Publishing(SluiceClient client, Publisher publisher, String queue, long skipped, ScheduleOptions schedule) {
+        this.schedule = schedule;
         this.client = client;
         this.publisher = publisher;
         this.queue = queue;
@@ -80,10 +83,19 @@ final class Publishing {
     }
 
     private void publish(Message message, long number) {
+        Deferral deferral = schedule.isSet() ? schedule.forMessage(number) : null;
         synchronized (this) {
             taken++;
         }
-        publisher.publish(queue, message, (sequence, rejection) -> answered(number, rejection));
+        if (deferral == null) {
+            publisher.publish(queue, message, (sequence, rejection) -> answered(number, rejection));
+        } else {
+            // The client fails the result only with a rejection, and wraps that.
+            var unused = publisher
+                    .defer(queue, message, deferral)
+                    .whenComplete((id, failure) ->
+                            answered(number, failure == null ? null : (PublishRejectedException) failure.getCause()));
+        }
     }
 
     private void answered(long number, @Nullable PublishRejectedException rejection) {

@@ -136,7 +136,8 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
      * @param messages the messages that a deletion would drop, including those in outboxes. Partition 0 counts the
      *     messages that it still has to forward
      * @param purgeable the messages that a purge would drop
-     * @param forwarding how many of the purgeable messages wait to be forwarded to other partitions
+     * @param forwarding how many of the purgeable messages are scheduled, or wait to be forwarded to other partitions.
+     *     A purge of partition 0 alone leaves them
      */
     public record Surveyed(
             long queueId,

@@ -7,6 +7,8 @@ import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNodeSpec;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.vertx.core.json.JsonObject;
@@ -18,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class CompressionIT {
     private static final String STREAM = "orders/history";
+    private static final String DEFERRED_BODY = "a message that waits ".repeat(200);
     private static final String LOGGED_BYTES = "sluice_shard_entry_bytes_total";
 
     @TempDir
@@ -48,6 +52,7 @@ class CompressionIT {
             assertConsolidatesSingleMessages(node);
             run(node, "encryption on");
             assertConsolidatesSingleMessages(node);
+            defer(node);
             for (String state : List.of("off", "on")) {
                 run(node, "encryption " + state);
                 assertThat(bytesPerBatchedMessage(node)).isLessThan(50);
@@ -66,6 +71,7 @@ class CompressionIT {
             run(node, "tenant import --as twin --file '" + dir.resolve("acme.sluice") + "'");
             assertThat(metric(node, LOGGED_BYTES) - bytesBeforeImport).isLessThan(50.0 * sent.size());
             replay(node, "twin");
+            assertDeferred(node, "twin");
             assertThat(run(node, "export --definitions twin")).contains("compression: zstd");
 
             run(node, "tenant put acme --compression none");
@@ -77,6 +83,30 @@ class CompressionIT {
         offline("recover", path("second"), path("third"), "--secret", path("first/cluster.secret"), "--accept-loss");
         try (TestNode node = start("third", "ba")) {
             replay(node, "acme");
+            assertDeferred(node, "acme");
+        }
+    }
+
+    private void defer(TestNode node) {
+        try (SluiceClient client = node.connect("acme", key);
+                Publisher publisher = client.publisher("orders")) {
+            CompletableFuture.allOf(
+                            publisher.defer("other", Message.of(DEFERRED_BODY), Deferral.afterDelay("s", 3_600_000)),
+                            publisher.defer("other", Message.of(DEFERRED_BODY), Deferral.prepared("p", "shop", 1)))
+                    .join();
+        }
+    }
+
+    private void assertDeferred(TestNode node, String tenant) throws Exception {
+        try (SluiceClient client = node.connect(tenant, key);
+                Inbox inbox = Inbox.of(client, "orders/other")) {
+            assertThat(new Cli(dir, node, tenant, key)
+                            .call("scheduled list " + tenant + " orders/other --json")
+                            .out())
+                    .contains(DEFERRED_BODY);
+            assertThat(client.cancel("orders/other", "s").join()).isEqualTo(DeferralOutcome.CANCELLED);
+            assertThat(client.commit("orders/other", "p").join()).isEqualTo(DeferralOutcome.COMMITTED);
+            assertThat(inbox.take(1)).containsExactly(DEFERRED_BODY);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
+import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Message;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -78,6 +79,43 @@ class PublishCommandIT {
 
         assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(cli.errors()).contains("held back by publish.messagesPerSecond = 25, ", "published 150");
+    }
+
+    @Test
+    void schedulesMessagesThatCommandsListAndDecide() throws Exception {
+        String key = node.onboard("later", new JsonObject(), "orders/created");
+        Cli cli = new Cli(dir, node, "later", key).withoutAdminToken();
+        String id = " --id '50% a/ü'";
+        assertThat(cli.call("publish orders/created one --schedule-at 2033-01-31T09:00:00+01:00" + id)
+                        .err())
+                .contains("scheduled 1, each on disk; the id is 50% a/ü");
+        assertEnded(cli.call("publish orders/created two --schedule-after 1h" + id), 1, "cancel it first");
+        assertEnded(cli.call("publish orders/created a b --schedule-after 1h" + id), 2, "a single message");
+        assertEnded(cli.call("publish orders/created a --schedule-at tomorrow"), 2, "with its zone");
+        assertThat(cli.call("publish orders/created a b --schedule-after 1h").err())
+                .containsPattern("scheduled 2, .* (\\w+)-1 to \\1-2");
+        assertEnded(cli.call("scheduled list orders/created --count 2"), 0, "there may be more: --after");
+        assertThat(cli.call("scheduled list orders/created").out())
+                .containsPattern("50% a/ü +2033-01-31T08:00:00Z.* one");
+        assertEnded(cli.call("scheduled cancel orders/created" + id), 0, "is cancelled");
+        assertEnded(cli.call("scheduled cancel orders/created --id other"), 1, "no scheduled message 'other'");
+
+        try (SluiceClient client = node.connect("later", key)) {
+            client.publisher("orders")
+                    .defer("created", Message.of("paid"), Deferral.prepared("p", "shop", 1))
+                    .join();
+        }
+        assertThat(cli.call("queue get orders/created").out())
+                .containsPattern("scheduled:? +2")
+                .containsPattern("prepared:? +1");
+        assertThat(cli.call("prepared list orders/created").out()).containsPattern("p +shop .* paid");
+        assertEnded(cli.call("prepared commit orders/created --id p"), 0, "is committed");
+        assertEnded(cli.call("prepared roll-back orders/created --id p"), 1, "was already committed");
+    }
+
+    private static void assertEnded(Cli.Ended ended, int exitCode, String text) {
+        assertThat(ended.err()).contains(text);
+        assertThat(ended.exitCode()).isEqualTo(exitCode);
     }
 
     @Test

@@ -169,7 +169,7 @@ public final class QueueSurveyor {
                                 : Math.max(
                                         storedCount - stats.unacked(),
                                         stats.ready() + stats.delayed() + retained(queue, stats))),
-                queues.partitions().waitingCount(current),
+                queues.partitions().waitingCount(current) + deferred.scheduledCount(current.queueId()),
                 QueueUsage.storedBytes(queue) + deferred.bytes(current.queueId()),
                 queue.heap().totalBytes()
                         + deferred.heapBytes(current.queueId())

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service.forecast;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
@@ -47,7 +48,8 @@ record DeferredNotes(ControlState state, DataShards shards) {
             return about(tenant.group(delete.group()), "", DeferredNotes::ofDeletion);
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
             return about(tenant.group(delete.group()), delete.queue(), DeferredNotes::ofDeletion);
-        } else if (command instanceof ControlCommand.PurgeQueue purge) {
+        } else if (command instanceof ControlCommand.PurgeQueue purge
+                && Partitions.numberIn(purge.group()) == Partitions.ALL) {
             return about(tenant.group(purge.group()), purge.queue(), DeferredNotes::ofPurge);
         }
         return Stream.empty();
@@ -56,7 +58,7 @@ record DeferredNotes(ControlState state, DataShards shards) {
     /** @param queue empty for all queues of the group */
     private Stream<ConsequenceQuery> about(
             @Nullable GroupRecord group, String queue, Function<Counts, Stream<String>> texts) {
-        if (group == null || group.holdsPartitions()) {
+        if (group == null) {
             return Stream.empty();
         }
         String subject = group.name() + (queue.isEmpty() ? "" : "/" + queue);

@@ -1,0 +1,102 @@
+package io.sluice.cli.messages;
+
+import io.sluice.cli.options.Durations;
+import io.sluice.cli.terminal.CliException;
+import io.sluice.cli.terminal.Printer;
+import io.sluice.protocol.Deferral;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options with which {@code sluice publish} schedules its messages. */
+final class ScheduleOptions {
+    /** So that the ids of two runs differ. */
+    private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong());
+
+    @Option(
+            names = "--schedule-after",
+            paramLabel = "DURATION",
+            description = "schedule each message: it enters the queue after this time, such as 90s or 2h, and can be"
+                    + " cancelled until then")
+    private @Nullable String after;
+
+    @Option(
+            names = "--schedule-at",
+            paramLabel = "TIME",
+            description = "schedule each message for a time, such as 2030-01-31T08:00:00Z")
+    private @Nullable String at;
+
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "the id of a single scheduled message, for `sluice scheduled cancel` (default: generated)")
+    private @Nullable String id;
+
+    /** Written only by the reader of the input. */
+    private volatile long firstNumber;
+
+    private volatile long lastNumber;
+
+    boolean isSet() {
+        return after != null || at != null;
+    }
+
+    /** @throws CliException if the options are wrong, or do not fit so many arguments */
+    void check(int messageCount) {
+        if (after != null && at != null) {
+            throw CliException.usage("--schedule-after, --schedule-at: give only one of them");
+        } else if (id != null && !isSet()) {
+            throw CliException.usage("--id: needs --schedule-after or --schedule-at");
+        } else if (id != null && messageCount > 1) {
+            throw CliException.usage(oneMessageOnly());
+        }
+        String problem = isSet() ? deferral(id == null ? prefix : id).problem() : null;
+        if (problem != null) {
+            throw CliException.usage("cannot schedule: " + problem);
+        }
+    }
+
+    private static String oneMessageOnly() {
+        return "--id: names a single message; leave it out to schedule several";
+    }
+
+    /**
+     * @param number of the message in the input
+     * @throws CliException for a second message under {@code --id}
+     */
+    Deferral forMessage(long number) {
+        if (firstNumber == 0) {
+            firstNumber = number;
+        } else if (id != null) {
+            throw new CliException(oneMessageOnly());
+        }
+        lastNumber = number;
+        return deferral(idOf(number));
+    }
+
+    private String idOf(long number) {
+        return id == null ? prefix + "-" + number : id;
+    }
+
+    private Deferral deferral(String name) {
+        if (after != null) {
+            return Deferral.afterDelay(name, Durations.toMs("--schedule-after", after));
+        }
+        try {
+            return Deferral.atTime(
+                    name, OffsetDateTime.parse(String.valueOf(at)).toInstant().toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw CliException.usage(
+                    "--schedule-at: '" + at + "' is no time; give one with its zone, such as 2030-01-31T08:00:00Z");
+        }
+    }
+
+    /** Names the ids that were given out. */
+    String describeIds() {
+        return id != null || firstNumber == lastNumber
+                ? "the id is " + Printer.plain(idOf(firstNumber))
+                : "the ids are " + idOf(firstNumber) + " to " + idOf(lastNumber);
+    }
+}
