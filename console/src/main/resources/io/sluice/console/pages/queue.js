@@ -142,7 +142,8 @@ const remove = (tenant, name, path) => ui.act(path, async () => {
 
 /** @param {string} address @param {string} path */
 const purge = (address, path) => ui.act(path, async () => {
-  const question = { title: `Purge ${address}?`, action: "Purge", text: "Unacked messages stay, and so do prepared ones." };
+  const text = "Unacked messages stay, and so do prepared ones.";
+  const question = { title: `Purge ${address}?`, action: "Purge", text };
   if (!(await askFirst({ ...question, name: address, ask: "name" }, "POST", `${path}/purge`))) return;
   await reload();
   ui.tell(`${address} is purged.`, undefined);

@@ -17,7 +17,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -232,17 +231,16 @@ class DeferredAdminIT {
         Message large = Message.of(new byte[10_000]);
         publisher.defer("q", large, Deferral.afterDelay("s", HOUR_MS)).join();
         publisher.defer("q", large, Deferral.prepared("p", "shop", HOUR_MS)).join();
+        Account.eventually(() -> admin("GET", "/usage", "")
+                        .getJsonObject("usage")
+                        .getJsonObject("storageBytes")
+                        .getLong("used")
+                > 20_000);
         admin("PATCH", "", "{'limits':{'storageBytes':15000}}");
         Account.eventually(() -> publisher
-                .defer(
-                        "q",
-                        Message.of(""),
-                        Deferral.afterDelay(UUID.randomUUID().toString(), HOUR_MS))
+                .defer("q", Message.of(""), Deferral.afterDelay("probe", HOUR_MS))
                 .handle((id, failure) -> failure != null && failure.getMessage().contains("storageBytes"))
                 .join());
-        assertThat(admin("GET", QUEUE, "").getLong("scheduled"))
-                .as("so few cannot have filled the quota")
-                .isLessThan(60);
 
         admin("POST", QUEUE + "/prepared/roll-back", "{'id':'p'}");
         defer(Deferral.afterDelay("fits", HOUR_MS));
