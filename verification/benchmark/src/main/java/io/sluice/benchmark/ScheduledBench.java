@@ -1,18 +1,19 @@
 package io.sluice.benchmark;
 
-import java.util.ArrayDeque;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.io.IOException;
-import java.util.function.IntFunction;
-import io.vertx.core.json.JsonObject;
-import java.util.List;
-import io.sluice.protocol.Message;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
-import java.util.concurrent.TimeUnit;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.Message;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,7 +36,10 @@ final class ScheduledBench implements Callable<Integer> {
     @Mixin
     private Warmup warmup;
 
-    @Option(names = "--messages", defaultValue = "1000000", description = "messages that fall due (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--messages",
+            defaultValue = "1000000",
+            description = "messages that fall due (default: ${DEFAULT-VALUE})")
     private int count;
 
     @Option(
@@ -74,8 +78,10 @@ final class ScheduledBench implements Callable<Integer> {
             long step = 1L + count / CANCELLED_COUNT;
             medians.add("cancelled", perSecond(CANCELLED_COUNT, i -> cancel(client, id(i * step))), Medians::rate);
             medians.add("added heap, MB", footprint.liveHeapMb() - emptyMb, Medians::plain);
-            double pages = perSecond(20, i -> CompletableFuture.completedFuture(
-                    client.listScheduled(QUEUE, "", 100).join()));
+            double pages = perSecond(
+                    20,
+                    i -> CompletableFuture.completedFuture(
+                            client.listScheduled(QUEUE, "", 100).join()));
             medians.add("a page of 100", 1e9 / pages, Medians::millis);
             if (System.currentTimeMillis() + 2_000 > dueMs) {
                 throw new IllegalStateException("the messages were due too early; raise --due-seconds");
