@@ -32,6 +32,7 @@
     <module>adapters/mqtt</module>
     <module>adapters/eventbus</module>
     <module>adapters/kafka</module>
+    <module>adapters/rocketmq</module>
     <module>adapters/amqp</module>
     <module>adapters/format0</module>
     <module>client</module>
@@ -51,6 +52,7 @@
     <!-- First of those with nodes: it takes longest, and should end before the system tests that run alone. -->
     <module>verification/protocols</module>
     <module>verification/sqs</module>
+    <module>verification/rocketmq</module>
     <module>verification/mixed</module>
     <module>build/architecture</module>
     <module>verification/browser</module>
@@ -104,6 +106,7 @@
     <nimbus.version>10.10</nimbus.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <kafka.version>4.3.1</kafka.version>
+    <rocketmq.version>5.5.1</rocketmq.version>
     <zstd-jni.version>1.5.7-9</zstd-jni.version>
     <snappy-java.version>1.1.10.8</snappy-java.version>
     <maven-artifact.version>3.9.15</maven-artifact.version>
@@ -267,7 +270,7 @@
     <tests.simulation>${tests.seeded},${tests.replays},**/*HeapTest.java</tests.simulation>
     <tests.architecture>io/sluice/architecture/*Test.java</tests.architecture>
     <tests.protocols>
-      io/sluice/protocols/*IT.java,io/sluice/protocols/**/*IT.java,io/sluice/sqs/*IT.java
+      io/sluice/protocols/*IT.java,io/sluice/protocols/**/*IT.java,io/sluice/sqs/*IT.java,io/sluice/rocketmqtests/*IT.java
     </tests.protocols>
     <tests.browser>io/sluice/browser/*IT.java</tests.browser>
     <tests.system>io/sluice/systemtests/*IT.java</tests.system>
@@ -380,6 +383,11 @@
       </dependency>
       <dependency>
         <groupId>io.sluice</groupId>
+        <artifactId>sluice-gateway-rocketmq</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sluice</groupId>
         <artifactId>sluice-gateway-amqp</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -481,6 +489,78 @@
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <!-- Only for tests. It runs on our Netty, and without the libraries of RocketMQ's broker. -->
+        <groupId>org.apache.rocketmq</groupId>
+        <artifactId>rocketmq-client</artifactId>
+        <version>${rocketmq.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-all</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.opentelemetry</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.rocksdb</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.squareup.okio</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.tomcat</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.awaitility</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.yaml</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-beanutils</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-digester</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-logging</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.j2objc</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.reflections</groupId>
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>

@@ -78,6 +78,10 @@
     </dependency>
     <dependency>
       <groupId>io.sluice</groupId>
+      <artifactId>sluice-gateway-rocketmq</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
       <artifactId>sluice-gateway-amqp</artifactId>
     </dependency>
     <dependency>

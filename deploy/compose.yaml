@@ -11,8 +11,10 @@ services:
     environment:
       SLUICE_AMQP_PORT: "5672"
       SLUICE_MQTT_PORT: "1883"
-      # For Kafka clients on this machine. Also enable the last of the ports below.
+      # For Kafka clients on this machine. Also enable their port below.
       #SLUICE_KAFKA_PORT: "9092"
+      # The same for RocketMQ clients.
+      #SLUICE_ROCKETMQ_PORT: "9876"
     ports:
       # Only this machine can reach these ports. Read docs/operations/security.md before you open them.
       - 127.0.0.1:7610:7610
@@ -20,6 +22,7 @@ services:
       - 127.0.0.1:5672:5672
       - 127.0.0.1:1883:1883
       #- 127.0.0.1:9092:9092
+      #- 127.0.0.1:9876:9876
     volumes:
       - data:/var/lib/sluice
     restart: unless-stopped

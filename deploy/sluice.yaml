@@ -28,6 +28,9 @@ gateway:
 # With gateway.tls, use tlsPort: 9093.
 #kafka: {port: 9092}
 
+# The port for RocketMQ clients, which is both name server and broker. With gateway.tls, use tlsPort: 9877.
+#rocketmq: {port: 9876}
+
 # A separate address for operators. With it, gateway.httpPort serves only clients.
 #admin: {host: 127.0.0.1, port: 7615}
 

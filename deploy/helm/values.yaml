@@ -74,6 +74,11 @@ kafka: false
 # POD.NAME-nodes.NAMESPACE.svc, which saves a hop.
 kafkaAddress: ""
 
+# The port for RocketMQ clients: 9876, or with clientTls 9877 instead.
+rocketmq: false
+# Like kafkaAddress. Through the service, clients recover sooner from the loss of a pod.
+rocketmqAddress: "service"
+
 # The service for clients. With another type than ClusterIP, it omits the operators' ports, which NAME-ready has.
 service:
   type: ClusterIP

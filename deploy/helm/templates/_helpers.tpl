@@ -64,7 +64,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- .Values.clusterSecretName | default (printf "%s-cluster" (include "sluice.name" .)) }}
 {{- end }}
 
-{{/* The open ports for AMQP, MQTT and Kafka by their URL schemes, as YAML. */}}
+{{/* The open ports for the protocols of other brokers by their URL schemes, as YAML. */}}
 {{- define "sluice.adapterPorts" -}}
 {{- $plain := empty .Values.clientTls.secretName }}
 {{- if .Values.amqp }}
@@ -75,5 +75,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- if .Values.kafka }}
 {{ ternary "kafka: 9092" "kafkas: 9093" $plain }}
+{{- end }}
+{{- if .Values.rocketmq }}
+{{ ternary "rocketmq: 9876" "rocketmqs: 9877" $plain }}
 {{- end }}
 {{- end }}

@@ -64,6 +64,11 @@ a list of variables (extra). The last two replace variables of the chart.
 - name: SLUICE_KAFKA{{ if .Values.clientTls.secretName }}_TLS{{ end }}_ADVERTISED_ADDRESS
   value: {{ ternary $service .Values.kafkaAddress (eq .Values.kafkaAddress "service") | quote }}
 {{- end }}
+{{- if and .Values.rocketmq .Values.rocketmqAddress }}
+{{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
+- name: SLUICE_ROCKETMQ{{ if .Values.clientTls.secretName }}_TLS{{ end }}_ADVERTISED_ADDRESS
+  value: {{ ternary $service .Values.rocketmqAddress (eq .Values.rocketmqAddress "service") | quote }}
+{{- end }}
 # For commands that are run in the container.
 - {name: SLUICE_SERVER, value: "http://127.0.0.1:7615"}
 - name: SLUICE_ADMIN_TOKEN

@@ -1,5 +1,6 @@
 package io.sluice.app;
 
+import io.sluice.gatewayrocketmq.RocketProtocol;
 import io.sluice.app.cluster.ClusterOverview;
 import io.sluice.app.start.AdapterPorts;
 import io.sluice.config.BrokerProtocol;
@@ -29,7 +30,7 @@ record Adapters(
         Meters meters,
         EventBus bus) {
 
-    /** Those that are switched on. */
+    /** Those that are switched on, and RocketMQ's, which coordinates consumer groups also without a port. */
     List<GatewayProtocol> protocols(AdapterPorts ports) {
         List<GatewayProtocol> all = new ArrayList<>();
         all.add(new SqsProtocol(
@@ -44,7 +45,7 @@ record Adapters(
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));
-        return all.stream().filter(protocol -> !protocol.endpoints().isEmpty()).toList();
+        return all.stream().filter(protocol -> protocol instanceof RocketProtocol || !protocol.endpoints().isEmpty()).toList();
     }
 
     /** The switch has no default, so a protocol without an adapter does not compile. */
@@ -58,6 +59,7 @@ record Adapters(
                 List.of(new MqttProtocol(
                         ports.tcpAndWebSocket(protocol), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
             case KAFKA -> List.of(kafka(ports));
+case ROCKETMQ -> List.of(new RocketProtocol(ports.tcp(protocol), tenants.directory(), tenants.queueAdmin(), cluster.forRocketmq(config, bus), clock::nowMs));
         };
     }
 

@@ -25,7 +25,7 @@ import io.sluice.app.report.LoadMeter;
 import io.sluice.app.start.AdapterPorts;
 import io.sluice.app.start.ClosingStack;
 import io.sluice.app.start.Endpoints;
-import io.sluice.app.start.KafkaAddresses;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
@@ -114,10 +114,7 @@ final class NodeStarter {
 
     Node start() throws StartRefused {
         warnOfSmallHeap();
-        if (KafkaAddresses.areGuessed(config)) {
-            LOG.warn("Kafka's clients are told to connect to 127.0.0.1. For clients on other machines or in other"
-                    + " containers, set gateway.advertisedHost or kafka.advertisedAddress");
-        }
+        warnOfGuessedAddresses();
         loaded.warnings().forEach(LOG::warn);
         try {
             return startParts();
@@ -421,11 +418,20 @@ final class NodeStarter {
         tenants.showLinks(gateway.runLinks(groups::ledShards));
         tenants.showOwners();
         tenants.showCluster(config.cluster().name(), config.node().id());
-        if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty()) {
+        if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty() || !ports.tcp(BrokerProtocol.ROCKETMQ).isEmpty()) {
             parts.add("lag", tenants.watchLag(config.metrics().maxQueueSeries()));
         }
         announceStart(meters);
         return gateway;
+    }
+
+    private void warnOfGuessedAddresses() {
+        for (BrokerProtocol protocol : BrokerProtocol.values()) {
+            if (AdvertisedAddresses.areGuessed(protocol, config)) {
+                LOG.warn("{}'s clients are told to connect to 127.0.0.1. For clients on other machines or in other"
+                    + " containers, set gateway.advertisedHost or {}.advertisedAddress", protocol.title(), protocol.scheme());
+            }
+        }
     }
 
     private void announceStart(ReadableMeters meters) {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 public enum BrokerProtocol {
     AMQP("AMQP", 5672, 5671, SluiceConfig::amqp),
     MQTT("MQTT", 1883, 8883, SluiceConfig::mqtt),
-    KAFKA("Kafka", 9092, 9093, SluiceConfig::kafka);
+    KAFKA("Kafka", 9092, 9093, SluiceConfig::kafka),
+    ROCKETMQ("RocketMQ", 9876, 9877, SluiceConfig::rocketmq);
 
     private final String title;
     private final int usualPort;

@@ -22,4 +22,4 @@ public record KafkaSettings(
 
         @Setting(value = "", doc = "like kafka.advertisedAddress, but for kafka.tlsPort")
         String tlsAdvertisedAddress)
-        implements PortSettings {}
+        implements AdvertisedSettings {}

@@ -41,6 +41,12 @@ public final class ConsumerGroupEntries {
      */
     public static final String EPOCH_TYPE = "$consumer-epochs";
 
+    /**
+     * Begins the id of each consumer group of RocketMQ, from {@link FormatFeature#ROCKETMQ} on. Such a group has a head
+     * and offsets like any other, so it is listed with its lag. Kafka's clients can neither see nor use it.
+     */
+    public static final String ROCKETMQ_PREFIX = "%ROCKETMQ%";
+
     /** Of all entries, by {@link PresenceState#entryBytes}. */
     public static final int MAX_BYTES = 3 << 20;
 

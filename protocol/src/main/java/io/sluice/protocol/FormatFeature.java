@@ -235,7 +235,9 @@ public enum FormatFeature {
     /** A tenant can offer a stream, and a link copies it into a queue of another tenant. */
     SHARING(6),
     /** Scheduled and prepared messages; see {@link Deferral}. */
-    DEFERRED_MESSAGES(6);
+    DEFERRED_MESSAGES(6),
+    /** Clients of RocketMQ. Any node coordinates their consumer groups for the others. */
+    ROCKETMQ(6);
 
     private final int since;
 

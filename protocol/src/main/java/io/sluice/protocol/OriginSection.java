@@ -22,6 +22,9 @@ public record OriginSection(int protocol, byte[] metadata) {
     /** Records of Kafka; see {@link KafkaOrigin}. */
     public static final int KAFKA = 5;
 
+    /** Messages of RocketMQ. */
+    public static final int ROCKETMQ = 6;
+
     /**
      * A dead letter's history, around the section that it had: {@code u32 HISTORY_MAGIC, u32 length, history}, then
      * that section's protocol and metadata, if any. {@link MessageReader#origin} returns the inner section.

@@ -5928,6 +5928,12 @@ components:
                 kafkas:
                   description: The advertised `host:port` for Kafka clients with TLS, if that port is open.
                   type: string
+                rocketmq:
+                  description: The advertised `host:port` for RocketMQ clients, if that port is open.
+                  type: string
+                rocketmqs:
+                  description: The advertised `host:port` for RocketMQ clients with TLS, if that port is open.
+                  type: string
     TenantChanged:
       additionalProperties: true
       allOf:

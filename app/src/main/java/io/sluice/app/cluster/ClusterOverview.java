@@ -1,5 +1,6 @@
 package io.sluice.app.cluster;
 
+import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.NodeReport;
@@ -239,6 +240,11 @@ public final class ClusterOverview implements ClusterView {
         BrokerReports brokers = new BrokerReports(config, selfId, reports);
         return new ReportedCluster(
                 config.cluster().name(), selfId, () -> brokers.of(map.get()), version, System::nanoTime);
+    }
+
+    /** The cluster as RocketMQ's adapter needs it. */
+    public RocketCluster forRocketmq(SluiceConfig config, EventBus bus) {
+        return new ReportedRocketCluster(config, reports, bus);
     }
 
     /** The way of Kafka's adapter to those of other nodes. */

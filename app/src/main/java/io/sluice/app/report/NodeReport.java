@@ -1,6 +1,6 @@
 package io.sluice.app.report;
 
-import io.sluice.app.start.KafkaAddresses;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
@@ -45,7 +45,7 @@ public record NodeReport(
         List<Replica> replicas,
         @Nullable Vitals vitals,
         String zone,
-        KafkaAddresses kafka,
+        AdvertisedAddresses kafka,
         String version,
         AdminTokenStatus adminTokens,
         @Nullable Certificate certificate,
@@ -161,7 +161,7 @@ public record NodeReport(
         if (!zone.isEmpty()) {
             json.put("zone", zone);
         }
-        if (!kafka.equals(KafkaAddresses.NONE)) {
+        if (!kafka.equals(AdvertisedAddresses.NONE)) {
             json.put("kafka", kafka.plain()).put("kafkas", kafka.tls());
         }
         if (!version.isEmpty()) {
@@ -197,7 +197,7 @@ public record NodeReport(
                 array.stream().map(JsonObject.class::cast).map(Replica::of).toList(),
                 json.containsKey("vitals") ? Vitals.of(json.getJsonObject("vitals")) : null,
                 json.getString("zone", ""),
-                new KafkaAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
+                new AdvertisedAddresses(json.getString("kafka", ""), json.getString("kafkas", "")),
                 json.getString("version", ""),
                 AdminTokenJson.read(json.getJsonObject("adminTokens")),
                 certificateOf(json.getJsonObject("certificate")),

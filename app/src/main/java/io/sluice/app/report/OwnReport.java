@@ -1,7 +1,7 @@
 package io.sluice.app.report;
 
 import io.sluice.app.start.Endpoints;
-import io.sluice.app.start.KafkaAddresses;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.log.api.LogConfiguration;
 import io.sluice.log.api.LogMember;
 import io.sluice.log.api.LogMembership;
@@ -125,7 +125,7 @@ public final class OwnReport {
                 all,
                 vitals,
                 zone,
-                bound == null ? KafkaAddresses.NONE : bound.kafka(),
+                bound == null ? AdvertisedAddresses.NONE : bound.kafka(),
                 ReleaseVersion.NUMBER,
                 adminTokens.get(),
                 certificate == null ? null : certificate.get(),

@@ -25,7 +25,8 @@ public record Endpoints(
         int format0Port,
         boolean tls,
         Map<String, String> adapters,
-        KafkaAddresses kafka) {
+        AdvertisedAddresses kafka,
+AdvertisedAddresses rocketmq) {
 
     /** @param namedPorts the bound port of a name, or 0 */
     public static Endpoints of(
@@ -47,7 +48,8 @@ public record Endpoints(
                 format0Port,
                 gateway.tls().onMainPorts(),
                 Collections.unmodifiableMap(adapters),
-                KafkaAddresses.of(config, namedPorts));
+                AdvertisedAddresses.of(BrokerProtocol.KAFKA, config, namedPorts),
+AdvertisedAddresses.of(BrokerProtocol.ROCKETMQ, config, namedPorts));
     }
 
     static String toldHost(GatewaySettings gateway) {
@@ -59,11 +61,13 @@ public record Endpoints(
         return host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /** As {@link #adapters}, but with the advertised addresses for Kafka's clients. */
+    /** As {@link #adapters}, but with the advertised addresses for Kafka and RocketMQ. */
     public Map<String, String> advertisedAdapters() {
         Map<String, String> told = new LinkedHashMap<>(adapters);
         told.replace("kafka", kafka.plain());
         told.replace("kafkas", kafka.tls());
+told.replace("rocketmq", rocketmq.plain());
+told.replace("rocketmqs", rocketmq.tls());
         return told;
     }
 

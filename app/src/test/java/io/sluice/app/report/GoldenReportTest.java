@@ -2,7 +2,7 @@ package io.sluice.app.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.app.start.KafkaAddresses;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
@@ -39,7 +39,7 @@ class GoldenReportTest {
                 List.of(replica),
                 null,
                 "",
-                KafkaAddresses.NONE,
+                AdvertisedAddresses.NONE,
                 version,
                 AdminTokenStatus.UNKNOWN,
                 null,

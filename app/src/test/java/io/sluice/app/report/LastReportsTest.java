@@ -2,7 +2,7 @@ package io.sluice.app.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.app.start.KafkaAddresses;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.log.api.LogStatus;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
@@ -35,7 +35,7 @@ class LastReportsTest {
                 List.of(replica),
                 null,
                 "",
-                KafkaAddresses.NONE,
+                AdvertisedAddresses.NONE,
                 "",
                 AdminTokenStatus.UNKNOWN,
                 null,

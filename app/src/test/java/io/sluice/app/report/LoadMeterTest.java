@@ -2,7 +2,7 @@ package io.sluice.app.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.app.start.KafkaAddresses;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.metrics.MicrometerMeters;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
@@ -63,7 +63,7 @@ class LoadMeterTest {
                 List.of(),
                 null,
                 "",
-                new KafkaAddresses("h:2", "h:3"),
+                new AdvertisedAddresses("h:2", "h:3"),
                 "0.5.0",
                 new AdminTokenStatus(List.of(new AdminTokenStatus.Token("ab", 1, 2)), "the file is empty"),
                 new ClusterView.Certificate("cd", 3, 2, 1, true),

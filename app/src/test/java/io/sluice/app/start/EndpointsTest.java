@@ -1,5 +1,6 @@
 package io.sluice.app.start;
 
+import io.sluice.config.BrokerProtocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,8 +38,8 @@ class EndpointsTest {
 
     @Test
     void advertisesKafkasPortButPrintsTheBoundOne() throws Exception {
-        assertThat(endpoints().kafka()).isEqualTo(KafkaAddresses.NONE);
-        assertThat(kafkaAt("").kafka()).isEqualTo(new KafkaAddresses("127.0.0.1:40002", ""));
+        assertThat(endpoints().kafka()).isEqualTo(AdvertisedAddresses.NONE);
+        assertThat(kafkaAt("").kafka()).isEqualTo(new AdvertisedAddresses("127.0.0.1:40002", ""));
         assertThat(kafkaAt("[::1]").kafka().plain()).isEqualTo("[::1]:40002");
         assertThat(kafkaAt("n1:19092").advertisedAdapters()).isEqualTo(Map.of("kafka", "n1:19092"));
         assertThat(kafkaAt("n1:19092").readyLine(Path.of("data"))).contains("127.0.0.1:40002");
@@ -54,9 +55,9 @@ class EndpointsTest {
     @Test
     void noticesThatRemoteClientsOfKafkaWouldBeSentToLoopback() throws Exception {
         String any = "--gateway-host=0.0.0.0";
-        assertThat(KafkaAddresses.areGuessed(config(any, "--kafka-port=0"))).isTrue();
-        assertThat(KafkaAddresses.areGuessed(config(any))).isFalse();
-        assertThat(KafkaAddresses.areGuessed(config(any, "--kafka-port=0", "--kafka-advertised-address=a")))
+        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any, "--kafka-port=0"))).isTrue();
+        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any))).isFalse();
+        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any, "--kafka-port=0", "--kafka-advertised-address=a")))
                 .isFalse();
     }
 

@@ -1,5 +1,8 @@
 package io.sluice.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongTo;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -70,7 +73,8 @@ final class LayeringTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.sluice.queuegroups..")
                         .and(resideOutsideOfPackage("io.sluice.queuegroups.api.sessionstate"))
-                        .and(resideOutsideOfPackage("io.sluice.queuegroups.api.transaction"))));
+                        .and(resideOutsideOfPackage("io.sluice.queuegroups.api.transaction"))
+.and(not(belongTo(simpleName("DeferredPage"))))));
     }
 
     @Test

@@ -96,7 +96,7 @@ final class Module {
             case "format0" -> FORMAT0;
             case "gatewaysqs", "gatewayeventbus" ->
                 new Module(name, Shows.API, PROTOCOL, GATEWAY, TENANT_MANAGER, METRICS);
-            case "gatewaymqtt", "gatewaykafka" ->
+            case "gatewaymqtt", "gatewaykafka", "gatewayrocketmq" ->
                 new Module(name, Shows.API, PROTOCOL, GATEWAY, TENANT_MANAGER, CONFIG, METRICS, QUEUE_GROUPS);
             default -> new Module(name, Shows.API, PROTOCOL, GATEWAY, TENANT_MANAGER, CONFIG, METRICS);
         };

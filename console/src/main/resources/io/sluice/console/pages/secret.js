@@ -10,11 +10,14 @@ export function secret({ tenant, endpoints, groups = [] }, { name, key, signing 
   const queues = groups.flatMap((group) => group.queues.map((one) => `${group.name}/${one.name}`));
   const queue = queues[0] ?? "GROUP/QUEUE";
   const kafka = endpoints?.kafkas ?? endpoints?.kafka;
+  const rocketmq = endpoints?.rocketmqs ?? endpoints?.rocketmq;
   const environment = `SLUICE_TENANT=${tenant}\nSLUICE_KEY=${key}\nSLUICE_TCP=${endpoints?.tcp ?? ""}\n`
     + ["amqp", "amqps", "mqtt", "mqtts"].filter((scheme) => endpoints?.[scheme])
       .map((scheme) => `${scheme.toUpperCase()}_URL=${scheme}://${tenant}:${key}@${endpoints[scheme]}\n`).join("")
     + (kafka ? `KAFKA_BOOTSTRAP_SERVERS=${kafka}\nKAFKA_SASL_MECHANISM=PLAIN\n`
       + `KAFKA_SECURITY_PROTOCOL=${endpoints.kafkas ? "SASL_SSL" : "SASL_PLAINTEXT"}\n` : "")
+    + (signing && rocketmq ? `NAMESRV_ADDR=${rocketmq}\nROCKETMQ_ACCESS_KEY=${signing.accessKeyId}\n`
+      + `ROCKETMQ_SECRET_KEY=${key}\n` : "")
     + (signing ? `AWS_ACCESS_KEY_ID=${signing.accessKeyId}\nAWS_SECRET_ACCESS_KEY=${key}\n` : "");
   const command = `${environment.trim().split("\n").map((line) => `export ${line}`).join("\n")}
 ./sluice publish ${queue} 'hello'

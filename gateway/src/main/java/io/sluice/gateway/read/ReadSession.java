@@ -17,7 +17,11 @@ public final class ReadSession implements StreamReader {
     /** For each stream of an open request, with what its protocol keeps. */
     private static final int STREAM_HEAP_BYTES = 400;
 
-    private final ReadScope scope;
+/** For each concurrent poll, beside its stream. */
+private static final int POLL_HEAP_BYTES = 1_200;
+
+    private final Supplier<ReadScope> scopes;
+private final ReadScope scope;
     private final StreamRotation rotation;
     private final ReadAhead ahead;
     private final Set<Promise<?>> open = new LinkedHashSet<>();
@@ -25,9 +29,11 @@ public final class ReadSession implements StreamReader {
     private LongConsumer held = ms -> {};
     private boolean ended;
 
-    public ReadSession(ReadScope scope) {
-        this.scope = scope;
-        this.rotation = new StreamRotation(scope);
+    /** @param scopes returns a scope with a new reader at each call */
+public ReadSession(Supplier<ReadScope> scopes) {
+this.scopes = scopes;
+this.scope = scopes.get();
+this.rotation = new StreamRotation(scope, scope.heap());
         this.ahead = new ReadAhead(scope, rotation);
     }
 
@@ -36,6 +42,19 @@ public final class ReadSession implements StreamReader {
         StreamPoll.Demand demand = new StreamPoll.Demand(minBytes, maxBytes, scope.nowMs() + waitMs, sinks, held);
         StreamPoll poll = new StreamPoll(scope, rotation, ahead, streams, demand);
         Future<Polled> polled = track(poll.result, streams.size());
+        poll.begin();
+        return polled;
+    }
+
+    /** Each call is a reader of its own, since a shard lets only one request of a reader wait. */
+    @Override
+    public Future<Polled> pollConcurrently(From stream, int waitMs, Supplier<Sink> sinks) {
+        ReadScope own = scopes.get();
+        HeapCharge heap = own.heap().part(POLL_HEAP_BYTES);
+        StreamRotation turns = new StreamRotation(own, heap);
+        StreamPoll.Demand demand = new StreamPoll.Demand(1, stream.maxBytes(), own.nowMs() + waitMs, sinks, held);
+        StreamPoll poll = new StreamPoll(own, turns, new ReadAhead(own, turns), List.of(stream), demand);
+        Future<Polled> polled = track(poll.result, 1).onComplete(done -> heap.close());
         poll.begin();
         return polled;
     }
@@ -78,6 +97,11 @@ public final class ReadSession implements StreamReader {
             @Override
             public Future<Polled> poll(
                     List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks) {
+                return Future.failedFuture(noSession());
+            }
+
+            @Override
+            public Future<Polled> pollConcurrently(From stream, int waitMs, Supplier<Sink> sinks) {
                 return Future.failedFuture(noSession());
             }
 

@@ -26,8 +26,8 @@ final class StreamRotation {
     private final ReadTurns turns;
     private long ticket;
 
-    StreamRotation(ReadScope scope) {
-        this.heap = scope.heap();
+    StreamRotation(ReadScope scope, HeapCharge heap) {
+this.heap = heap;
         this.turns = scope.flow().reads;
         this.ticket = turns.ticket();
     }

@@ -1,5 +1,7 @@
 package io.sluice.gateway.session;
 
+import io.sluice.gateway.api.ClientNetwork;
+import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.session.node.ClientList;
 import io.sluice.gateway.session.scope.AcceptedLogin;
@@ -69,8 +71,11 @@ final class Connection implements ClientConnection, ClientList.Listed {
 
     private final long openedNs;
     private State state = State.LOGGING_IN;
-    /** The bytes received before the login. */
+    /** The bytes received before the login, less those that {@link #expectLargeLogin} has granted. */
     private long bytesBeforeLogin;
+
+/** Holds the memory of a large first request until the login; otherwise null. */
+private @Nullable ConnectionMemory largeLogin;
     /** Whether the link has closed. */
     private boolean linkClosed;
     /**
@@ -104,6 +109,24 @@ final class Connection implements ClientConnection, ClientList.Listed {
                 broken(Wire.TOO_MUCH_BEFORE_LOGIN);
             }
             bytesBeforeLogin += bytes;
+        }
+    }
+
+    @Override
+    public boolean expectLargeLogin(int bytes) {
+        ConnectionMemory memory = loop.openMemory();
+        largeLogin = memory;
+        // Ids of tenants are positive.
+        memory.join(Long.MIN_VALUE | ClientNetwork.of(link.peer().remoteHost()), 1);
+        boolean granted = bytes - Wire.MAX_BYTES_BEFORE_LOGIN <= loop.settings().maxFrameBytes() && memory.received().take(bytes);
+        bytesBeforeLogin -= granted ? bytes : 0;
+        return granted;
+    }
+
+    private void endLargeLogin() {
+        if (largeLogin != null) {
+            largeLogin.close();
+            largeLogin = null;
         }
     }
 
@@ -166,7 +189,8 @@ final class Connection implements ClientConnection, ClientList.Listed {
             return;
         }
         AcceptedLogin granted = handshake.open(login, this, link);
-        acceptedLogin = granted;
+        endLargeLogin();
+acceptedLogin = granted;
         long tenantId = granted.principal().tenantId();
         link.peer().memory().join(tenantId, loop.weight(tenantId));
         liveness.setMaxSilence(login.silenceMs());
@@ -490,6 +514,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
             return;
         }
         linkClosed = true;
+endLargeLogin();
         timers.cancel();
         if (acceptedLogin != null) {
             acceptedLogin.heap().close();

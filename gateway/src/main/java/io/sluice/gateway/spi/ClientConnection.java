@@ -23,6 +23,14 @@ public interface ClientConnection {
     /** The {@link Login#silenceMs} for a client that wishes for such heartbeats; 0 stands for the node's. */
     int silenceMs(int heartbeatMs);
 
+    /**
+     * Lets a client whose first request carries its login send more than {@link Wire#MAX_BYTES_BEFORE_LOGIN}. Until
+     * the login, the bytes count for the client's network, as the bodies of HTTP requests do. Call it at most once.
+     *
+     * @return false if the request exceeds the largest frame by more than that limit, or finds no memory
+     */
+    boolean expectLargeLogin(int bytes);
+
     /** Something arrived from the client, whole or not: it is alive. */
     void received(int bytes);
 

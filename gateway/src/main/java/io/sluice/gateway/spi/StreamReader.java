@@ -33,6 +33,12 @@ public interface StreamReader {
     Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks);
 
     /**
+     * Like {@link #poll}, but waits for any message of one stream. Any number of these calls may be open, and none
+     * reads ahead.
+     */
+    Future<Polled> pollConcurrently(From stream, int waitMs, Supplier<Sink> sinks);
+
+    /**
      * Tells the listener whenever a poll is held back by a rate, by a lack of memory, or by a shard without a leader.
      *
      * @param listener gets about how many ms that will last at least; it replaces the former one
@@ -50,8 +56,14 @@ public interface StreamReader {
      * @param queueId the id that it must have
      * @param uncommitted whether it reads open and aborted records too
      * @param compressed whether the sink wants to compress its messages; see {@link Sink#allowCompression}
+     * @param maxCount the most messages that a poll reads of it
      */
-    record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
+    record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed, int maxCount) {
+        /** For any number of messages. */
+        public From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
+            this(stream, queueId, offset, maxBytes, uncommitted, compressed, Integer.MAX_VALUE);
+        }
+
         /** Without compression. */
         public From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted) {
             this(stream, queueId, offset, maxBytes, uncommitted, false);

@@ -150,4 +150,9 @@ public abstract class NoConnection implements ClientConnection {
     private static IllegalStateException noSession() {
         return new IllegalStateException("the client has not logged in");
     }
+
+    @Override
+    public boolean expectLargeLogin(int bytes) {
+        return false;
+    }
 }

@@ -13,7 +13,7 @@ final class AdapterFlags {
      * A copy of the schemes in {@code BrokerProtocol}, which this published module cannot import. {@code AdaptersTest}
      * reads the field by its name, and compares the two.
      */
-    private static final List<String> SCHEMES = List.of("amqp", "mqtt", "kafka");
+    private static final List<String> SCHEMES = List.of("amqp", "mqtt", "kafka", "rocketmq");
 
     private static final Pattern FLAG =
             Pattern.compile("(--(?:" + String.join("|", SCHEMES) + ")(?:-tls)?-port)=(\\d{1,5})");
@@ -21,7 +21,7 @@ final class AdapterFlags {
 
     private AdapterFlags() {}
 
-    /** Returns the flags of the ports without TLS for a message: "--amqp-port, --mqtt-port or --kafka-port". */
+    /** Returns the flags of the ports without TLS for a message, as a list in words. */
     static String describe() {
         List<String> flags =
                 SCHEMES.stream().map(scheme -> "--" + scheme + "-port").toList();

@@ -81,6 +81,19 @@ public sealed interface Credential {
     }
 
     /**
+     * An HMAC-SHA1 by the secret of a signing key, as clients of RocketMQ add it to each request.
+     *
+     * @param head and {@code body}, one after the other, are the signed bytes
+     */
+    record Hmac(String accessKeyId, byte[] head, byte[] body, byte[] signature) implements Credential {
+        /** Without what could be sent again. */
+        @Override
+        public String toString() {
+            return "Hmac[" + accessKeyId + "]";
+        }
+    }
+
+    /**
      * A client certificate whose key the TLS handshake has proved.
      *
      * @param tenant empty for the organisation in its subject

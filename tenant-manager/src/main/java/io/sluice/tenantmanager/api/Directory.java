@@ -30,6 +30,14 @@ public interface Directory {
                 : 0;
     }
 
+    /**
+     * Returns whether a secret of the key has made the signature. It is for the requests of a client that has logged in
+     * with this key. So it is no login, and need not hide whether the key exists.
+     */
+    default boolean verifies(Credential.Hmac shown) {
+        return authenticate(shown) instanceof AuthResult.Granted;
+    }
+
     /** The tenant by its id as it is now, or null once it is deleted. */
     @Nullable
     TenantView tenant(long tenantId);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks signatures of AWS Signature Version 4, each with a key that is derived from the secret, day, region and
- * service.
+ * service. Also checks the plain HMACs of RocketMQ's clients.
  *
  * <p>An unknown access key id takes the same steps as a known one, with a secret that nobody has. So the time does not
  * tell which ids exist. Safe for any thread.
@@ -24,6 +24,7 @@ final class Signatures {
     private static final Pattern ACCESS_KEY_ID = Pattern.compile(KeyMaterial.ACCESS_KEY_ID);
     private static final Pattern SCOPE = Pattern.compile("\\d{8}/[A-Za-z0-9_-]{1,64}/[a-z0-9-]{1,32}/aws4_request");
     private static final String HMAC = "HmacSHA256";
+private static final String HMAC_SHA1 = "HmacSHA1";
     /** About 400 bytes each. */
     private static final int MAX_CACHED = 10_000;
 
@@ -63,6 +64,29 @@ final class Signatures {
             }
         }
         return found;
+    }
+
+    /** The same for an HMAC, whose key is the secret itself. */
+    AuthResult.@Nullable Granted check(Credential.Hmac shown, List<Secret> secrets) {
+        AuthResult.Granted found = null;
+        for (int i = 0; i < SECRETS_PER_KEY; i++) {
+            Secret secret = i < secrets.size() ? secrets.get(i) : nobody;
+            if (isSignedBy(shown, secret)) {
+                found = secret.granted();
+            }
+        }
+        return found;
+    }
+
+    static boolean isSignedBy(Credential.Hmac shown, Secret secret) {
+        try {
+            Mac mac = Mac.getInstance(HMAC_SHA1);
+            mac.init(new SecretKeySpec(secret.text().getBytes(StandardCharsets.UTF_8), HMAC_SHA1));
+            mac.update(shown.head());
+            return MessageDigest.isEqual(mac.doFinal(shown.body()), shown.signature());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java runtime has HMAC-SHA1", e);
+        }
     }
 
     private SecretKeySpec signingKey(Credential.Signature shown, Secret secret, int position) {

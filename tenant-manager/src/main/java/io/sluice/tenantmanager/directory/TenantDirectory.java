@@ -249,12 +249,14 @@ public final class TenantDirectory implements Directory {
         } else if (credential instanceof Credential.Certificate certificate) {
             return certificate.tenant();
         } else if (credential instanceof Credential.Signature signature) {
-            KnownKey key = signingKey(signature.accessKeyId());
-            return key == null
-                    ? revoked.tenantOf(signature.accessKeyId())
-                    : key.principal().tenant();
+            return tenantOfSigner(signature.accessKeyId());
         }
-        return "";
+        return credential instanceof Credential.Hmac hmac ? tenantOfSigner(hmac.accessKeyId()) : "";
+    }
+
+    private String tenantOfSigner(String accessKeyId) {
+        KnownKey key = signingKey(accessKeyId);
+        return key == null ? revoked.tenantOf(accessKeyId) : key.principal().tenant();
     }
 
     private AuthResult decide(Credential credential) {
@@ -321,7 +323,9 @@ public final class TenantDirectory implements Directory {
             return external.byCertificate(certificate);
         } else if (credential instanceof Credential.Vouched vouched) {
             return external.byVouching(vouched);
-        }
+        } else if (credential instanceof Credential.Hmac hmac) {
+return signatures.check(hmac, secretsOf(hmac.accessKeyId()));
+}
         return find((Credential.Signature) credential);
     }
 
@@ -347,8 +351,17 @@ public final class TenantDirectory implements Directory {
     }
 
     private AuthResult.@Nullable Granted find(Credential.Signature shown) {
-        TenantEntry.Signer signer = byAccessKeyId.get(shown.accessKeyId());
-        return signatures.check(shown, signer == null ? List.of() : signer.secrets());
+        return signatures.check(shown, secretsOf(shown.accessKeyId()));
+    }
+
+    @Override
+    public boolean verifies(Credential.Hmac shown) {
+        return secretsOf(shown.accessKeyId()).stream().anyMatch(secret -> Signatures.isSignedBy(shown, secret));
+    }
+
+    private List<Signatures.Secret> secretsOf(String accessKeyId) {
+        TenantEntry.Signer signer = byAccessKeyId.get(accessKeyId);
+        return signer == null ? List.of() : signer.secrets();
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <ul>
  *   <li>{@code @ExtendWith(SluiceExtension.class)}: one node, which all such test classes of a run share. Its
- *       ports for AMQP, MQTT and Kafka are open.
+ *       ports for AMQP, MQTT, Kafka and RocketMQ are open.
  *   <li>{@code @RegisterExtension static final SluiceExtension sluice = SluiceExtension.nodes(3)}: nodes for this test
  *       class alone, which it may kill. Without {@code static}, each test gets new ones.
  * </ul>
@@ -37,7 +37,7 @@ public final class SluiceExtension implements BeforeAllCallback, BeforeEachCallb
      * One flag for each constant of {@code BrokerProtocol}, which this published module cannot import.
      * {@code AdaptersTest} reads the field by its name, and compares the two.
      */
-    private static final List<String> OPEN_PORTS = List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0");
+    private static final List<String> OPEN_PORTS = List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--rocketmq-port=0");
 
     private final int count;
     private final UnaryOperator<LocalCluster.Spec> change;

@@ -155,7 +155,8 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
                                             row.groupId(),
                                             row.protocolType(),
                                             row.hasMembers() ? GroupPhase.STABLE : GroupPhase.EMPTY)));
-                    return coordinators.loaded(client, home).map(loaded -> {
+                    all.keySet().removeIf(id -> id.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX));
+return coordinators.loaded(client, home).map(loaded -> {
                         loaded.forEach(group -> all.put(group.groupId(), group));
                         return all.values();
                     });

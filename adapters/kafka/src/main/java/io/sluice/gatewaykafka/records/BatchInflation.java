@@ -1,199 +1,36 @@
 package io.sluice.gatewaykafka.records;
 
-import com.github.luben.zstd.Zstd;
-import com.github.luben.zstd.ZstdDecompressCtx;
-import com.github.luben.zstd.ZstdException;
-import io.sluice.protocol.MessageValidator;
-import java.lang.ref.Cleaner;
-import java.lang.ref.Reference;
+import io.sluice.gateway.spi.session.Inflation;
+import io.sluice.gateway.spi.session.Inflation.Codec;
+import io.sluice.gateway.spi.session.ScratchBytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.DataFormatException;
-import java.util.zip.Inflater;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Decompresses the records of a batch. No codec has a window beside the output, so the output's limit bounds the
- * memory. The codecs' own checksums are not needed, since the batch has one.
- *
- * <p><em>Confined to:</em> one thread.
- */
+/** Decompresses the records of a batch by its codec. <em>Confined to:</em> one thread. */
 final class BatchInflation {
-    private static final int STEP_BYTES = 64 << 10;
-
-    private static final int GZIP_MAGIC = 0x088B1F;
-    private static final int GZIP_HEADER_CRC = 2;
-    private static final int GZIP_EXTRA = 4;
-    private static final int GZIP_NAME = 8;
-    private static final int GZIP_COMMENT = 16;
-
-    private static final LZ4Factory LZ4 = LZ4Factory.safeInstance();
-    private static final int LZ4_MAGIC = 0x184D2204;
-    /** The bits of the version, of independent blocks and of a dictionary. */
-    private static final int LZ4_FORM_BITS = 0xE1;
-
-    private static final int LZ4_INDEPENDENT = 0x60;
-    private static final int LZ4_BLOCK_CHECKSUM = 16;
-    private static final int LZ4_CONTENT_SIZE = 8;
-    private static final int LZ4_CONTENT_CHECKSUM = 4;
-
-    private static final int ZSTD_SKIPPABLE_MAGIC = 0x184D2A50;
-    private static final int ZSTD_MAGIC = 0xFD2FB528;
-
-    /** Making one takes longer than decompressing a small batch. It has a fixed size below 200 kB, outside the heap. */
-    private @Nullable ZstdDecompressCtx zstdContext;
+    private final Inflation inflation = new Inflation();
 
     /** @param in has an array, and is used up */
-    void inflate(int codec, ByteBuffer in, ScratchBytes out) throws BadBatch {
-        in.order(ByteOrder.LITTLE_ENDIAN);
+    void inflate(int codec, ByteBuffer in, ScratchBytes<BadBatch> out) throws BadBatch {
         try {
             switch (codec) {
-                case BatchLayout.GZIP -> gzip(in, out);
-                case BatchLayout.SNAPPY -> SnappyBlocks.inflate(in, out);
-                case BatchLayout.LZ4 -> lz4(in, out);
-                case BatchLayout.ZSTD -> zstd(in, out);
+                case BatchLayout.GZIP -> inflation.inflate(Codec.GZIP, in, out);
+                case BatchLayout.SNAPPY -> SnappyBlocks.inflate(in.order(ByteOrder.LITTLE_ENDIAN), out);
+                case BatchLayout.LZ4 -> inflation.inflate(Codec.LZ4, in, out);
+                case BatchLayout.ZSTD -> inflation.inflate(Codec.ZSTD, in, out);
                 default ->
                     throw BadBatch.unsupportedCompression(
                             "compression " + codec + " is unknown: use gzip, snappy, lz4 or zstd");
             }
         } catch (BufferUnderflowException e) {
             throw BadBatch.malformed("the compressed records end too early");
-        } catch (DataFormatException | LZ4Exception | ZstdException e) {
+        } catch (DataFormatException e) {
             throw BadBatch.malformed("the records cannot be decompressed (" + e.getMessage() + ")");
-        }
-    }
-
-    /** Not by {@code GZIPInputStream}, which recurses for each empty member. */
-    private static void gzip(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
-        Inflater inflater = new Inflater(true);
-        try {
-            while (in.hasRemaining()) {
-                skipGzipHeader(in);
-                inflater.reset();
-                inflater.setInput(in);
-                while (!inflater.finished()) {
-                    ByteBuffer room = out.reserve(STEP_BYTES);
-                    int bytes = inflater.inflate(room.array(), room.arrayOffset() + room.position(), STEP_BYTES);
-                    if (bytes == 0 && !inflater.finished()) {
-                        throw new BufferUnderflowException();
-                    }
-                    out.advance(bytes);
-                }
-                skip(in, Long.BYTES);
-            }
-        } finally {
-            inflater.end();
-        }
-    }
-
-    private static void skipGzipHeader(ByteBuffer in) throws DataFormatException {
-        int head = in.getInt();
-        if ((head & 0xFFFFFF) != GZIP_MAGIC) {
-            throw new DataFormatException("no header of gzip");
-        }
-        int flags = head >>> 24;
-        skip(in, 6);
-        skip(in, (flags & GZIP_EXTRA) == 0 ? 0 : in.getChar());
-        int texts = Integer.bitCount(flags & (GZIP_NAME | GZIP_COMMENT));
-        while (texts > 0) {
-            texts -= in.get() == 0 ? 1 : 0;
-        }
-        skip(in, (flags & GZIP_HEADER_CRC) == 0 ? 0 : Short.BYTES);
-    }
-
-    /** Like Kafka, it reads one frame of independent blocks. */
-    private static void lz4(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
-        int magic = in.getInt();
-        int flags = in.get();
-        if (magic != LZ4_MAGIC || (flags & LZ4_FORM_BITS) != LZ4_INDEPENDENT) {
-            throw new DataFormatException("no LZ4 frame with independent blocks");
-        }
-        int maxBlockBytes = 1 << (8 + 2 * ((in.get() >> 4) & 7));
-        skip(in, (flags & LZ4_CONTENT_SIZE) == 0 ? 1 : 1 + Long.BYTES);
-        for (int head = in.getInt(); head != 0; head = in.getInt()) {
-            int bytes = head & Integer.MAX_VALUE;
-            int from = in.arrayOffset() + skip(in, bytes);
-            if (head < 0) {
-                out.checkRoom(bytes);
-                out.reserve(bytes).put(in.array(), from, bytes);
-            } else {
-                int max = (int) Math.min(maxBlockBytes, (long) bytes * MessageValidator.MAX_COMPRESSION_RATIO);
-                ByteBuffer room = out.reserve(max);
-                out.advance(LZ4.safeDecompressor()
-                        .decompress(in.array(), from, bytes, room.array(), room.arrayOffset() + room.position(), max));
-            }
-            skip(in, (flags & LZ4_BLOCK_CHECKSUM) == 0 ? 0 : Integer.BYTES);
-        }
-        skip(in, (flags & LZ4_CONTENT_CHECKSUM) == 0 ? 0 : Integer.BYTES);
-    }
-
-    private void zstd(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
-        try {
-            checkZstdFrames(in.duplicate().order(ByteOrder.LITTLE_ENDIAN));
-            // Java's frames do not state their size. A stream would allocate whatever window the frame asks for.
-            long guessBytes = Math.max(STEP_BYTES, (long) RecordDecoder.LIKELY_RATIO * in.remaining());
-            while (!zstdFits(in, out, (int) Math.min(guessBytes, out.roomBytes()))) {
-                out.checkRoom(guessBytes + 1);
-                guessBytes *= 4;
-            }
         } catch (LinkageError e) {
             throw BadBatch.unsupportedCompression("this node cannot load the library of zstd: use another compression,"
                     + " or give the node a java.io.tmpdir in which it may write and execute");
         }
-    }
-
-    /** Keeps clients away from the library's decoders for obsolete formats. */
-    private static void checkZstdFrames(ByteBuffer in) throws DataFormatException {
-        while (in.hasRemaining()) {
-            if (in.remaining() < Integer.BYTES || !isZstdFrame(in.getInt(in.position()))) {
-                throw new DataFormatException("no frame of zstd");
-            }
-            skip(in, Zstd.findFrameCompressedSize(in.array(), in.arrayOffset() + in.position(), in.remaining()));
-        }
-    }
-
-    private static boolean isZstdFrame(int magic) {
-        return magic == ZSTD_MAGIC || (magic & ~0xF) == ZSTD_SKIPPABLE_MAGIC;
-    }
-
-    private boolean zstdFits(ByteBuffer in, ScratchBytes out, int bytes) throws BadBatch {
-        try {
-            out.advance(zstdContext()
-                    .decompressByteArray(
-                            out.reserve(bytes).array(),
-                            0,
-                            bytes,
-                            in.array(),
-                            in.arrayOffset() + in.position(),
-                            in.remaining()));
-            return true;
-        } catch (ZstdException e) {
-            if (e.getErrorCode() != Zstd.errDstSizeTooSmall()) {
-                throw e;
-            }
-            return false;
-        } finally {
-            Reference.reachabilityFence(this);
-        }
-    }
-
-    private ZstdDecompressCtx zstdContext() {
-        if (zstdContext == null) {
-            zstdContext = new ZstdDecompressCtx();
-            // Protocols are not told when their loop ends. The cleaner's thread ends with its task.
-            Cleaner.create().register(this, zstdContext::close);
-        }
-        return zstdContext;
-    }
-
-    /** Returns the position of the skipped bytes. */
-    private static int skip(ByteBuffer in, long bytes) {
-        if (bytes < 0 || bytes > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        return RecordFields.skip(in, (int) bytes);
     }
 }

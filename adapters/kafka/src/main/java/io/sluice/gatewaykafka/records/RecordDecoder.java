@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.records;
 
+import io.sluice.gateway.spi.session.ScratchBytes;
 import com.github.luben.zstd.util.Native;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -20,9 +21,9 @@ public final class RecordDecoder {
     private final CRC32C crc = new CRC32C();
     private final ArrivedRecord record = new ArrivedRecord();
     private final BatchInflation inflation = new BatchInflation();
-    private final ScratchBytes arrived = new ScratchBytes();
-    private final ScratchBytes inflated = new ScratchBytes();
-    private final ScratchBytes messages = new ScratchBytes();
+    private final ScratchBytes<BadBatch> arrived = new ScratchBytes<>(BadBatch::tooLarge);
+    private final ScratchBytes<BadBatch> inflated = new ScratchBytes<>(BadBatch::tooLarge);
+    private final ScratchBytes<BadBatch> messages = new ScratchBytes<>(BadBatch::tooLarge);
 
     /** Loads the native library of zstd, so that no event loop has to. Returns why that failed, or null. */
     public static @Nullable String loadZstd() {

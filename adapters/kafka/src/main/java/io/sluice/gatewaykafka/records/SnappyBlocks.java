@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.records;
 
+import io.sluice.gateway.spi.session.ScratchBytes;
 import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 
@@ -15,7 +16,7 @@ final class SnappyBlocks {
     private SnappyBlocks() {}
 
     /** @param in little-endian */
-    static void inflate(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
+    static void inflate(ByteBuffer in, ScratchBytes<BadBatch> out) throws BadBatch, DataFormatException {
         if (!skipStreamHeader(in)) {
             block(in, out);
         }
@@ -36,7 +37,7 @@ final class SnappyBlocks {
         return found;
     }
 
-    private static void block(ByteBuffer in, ScratchBytes out) throws BadBatch, DataFormatException {
+    private static void block(ByteBuffer in, ScratchBytes<BadBatch> out) throws BadBatch, DataFormatException {
         long plainBytes = RecordFields.readUnsigned(in);
         require(plainBytes >= 0);
         out.checkRoom(plainBytes);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends the batches of one client to streams, and tells their offsets. It has a producer for each queue group, and
- * holds no batch back: the adapter asks {@link #isReady} first. Such a client uses no {@link AdapterPublisher}.
+ * holds no batch back: the adapter asks {@link #isReady} first.
  *
  * <p><em>Confined to:</em> the client's event loop.
  */
@@ -124,6 +124,12 @@ public final class AdapterAppender {
         return producer.open != null
                 && producer.open.room() > 0
                 && !throttle.holdsBatch(partition, claim, count, bytes, turn);
+    }
+
+    /** Whether the partition's producer is open and has credit, so that only a rate can hold a batch back. */
+    boolean hasCredit(QueueAddress partition) {
+        GroupProducer producer = byGroup.get(partition.group());
+        return producer != null && producer.open != null && producer.open.room() > 0;
     }
 
     /** For how long a rate would hold a further request like that one back. */

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewaykafka.admin.BrokerConfig;
 import io.sluice.gatewaykafka.groups.epochs.EpochHost;
 import io.sluice.gatewaykafka.groups.epochs.TopicCatalog;

@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
+import io.sluice.protocol.ConsumerGroupEntries;
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.brokers.Broker;
@@ -76,7 +77,7 @@ public final class GroupCoordinators {
         GroupView home = coordinatedHome(client);
         if (!permits(client)) {
             return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
-        } else if (ByteBufUtil.utf8Bytes(groupId) > Short.MAX_VALUE) {
+        } else if (ByteBufUtil.utf8Bytes(groupId) > Short.MAX_VALUE || groupId.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX)) {
             return GroupRefusal.of(KafkaError.INVALID_GROUP_ID);
         } else if (home == null || client.gateway().hasEnded()) {
             return GroupRefusal.of(KafkaError.NOT_COORDINATOR);

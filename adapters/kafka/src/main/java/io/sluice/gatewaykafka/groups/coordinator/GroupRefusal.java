@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.vertx.core.Future;
 import java.util.function.Function;
@@ -28,5 +29,13 @@ public final class GroupRefusal extends RuntimeException {
         return cause -> cause instanceof GroupRefusal refusal
                 ? Future.succeededFuture(result.apply(refusal.error))
                 : Future.failedFuture(cause);
+    }
+
+    static GroupRefusal ofStore(GroupSessionState.Failure failure) {
+        return new GroupRefusal(switch (failure) {
+            case ENDED -> KafkaError.NOT_COORDINATOR;
+            case BUSY -> KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+            case FULL -> KafkaError.COORDINATOR_NOT_AVAILABLE;
+        });
     }
 }

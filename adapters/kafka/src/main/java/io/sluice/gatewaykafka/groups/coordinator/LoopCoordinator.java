@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.link.KafkaNode;
@@ -34,7 +35,7 @@ final class LoopCoordinator {
     Future<CoordinatedGroup> load(ConsumerGroupKey key, String remoteHost) {
         Slot slot = slots.get(key);
         if (slot == null) {
-            GroupSessionState sessionState = new GroupSessionState(key, services, remoteHost, () -> forget(key));
+            GroupSessionState sessionState = new GroupSessionState(new GroupSessionState.Key("kafka", key.tenantId(), key.tenant(), key.home(), key.groupId()), services, remoteHost, () -> forget(key), GroupRefusal::ofStore);
             slot = new Slot(
                     sessionState,
                     sessionState

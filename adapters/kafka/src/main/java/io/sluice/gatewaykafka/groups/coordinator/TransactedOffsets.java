@@ -1,5 +1,6 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.queuegroups.api.sessionstate.StoredConsumerGroup;
 import io.sluice.queuegroups.api.transaction.StepOutcome;

@@ -1,4 +1,4 @@
-package io.sluice.gatewaykafka.records;
+package io.sluice.gateway.spi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ScratchBytesTest {
     @Test
     void holdsNoHeapBetweenBatches() {
-        ScratchBytes scratch = new ScratchBytes();
+        ScratchBytes<RuntimeException> scratch = new ScratchBytes<>(max -> new IllegalStateException());
         scratch.begin(1 << 20);
         scratch.reserve(1 << 20);
         scratch.end();

@@ -1,5 +1,6 @@
-package io.sluice.gatewaykafka.groups.coordinator;
+package io.sluice.gateway.spi.session;
 
+import java.util.function.Function;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
@@ -7,11 +8,6 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Operations.SessionStateChange;
 import io.sluice.gateway.spi.Refusal;
-import io.sluice.gateway.spi.session.AdapterClient;
-import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.RefusalTexts;
-import io.sluice.gatewaykafka.groups.members.MemberDeadline;
-import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
@@ -44,16 +40,18 @@ import java.util.stream.Stream;
  * only confirmed ones, and staged offsets. Once an outcome is in doubt, this object ends.
  * <em>Confined to:</em> one event loop.
  */
-final class GroupSessionState implements AdapterClient {
-    static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
+public final class GroupSessionState implements AdapterClient {
+    public static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
     private static final int PATIENCE_MS = 10_000;
+    private static final int MAX_HELD_MS = 300_000;
     private static final int ENTRY_HEAP_BYTES = 128;
     private static final int SMALL_READ_BYTES = 16 * 1024;
 
-    private final ConsumerGroupKey key;
+    private final Key key;
     private final LoopServices services;
     private final Runnable whenEnded;
+    private final Function<Failure, RuntimeException> failures;
     private final AdapterSession gateway;
     private final Promise<Void> claimed = Promise.promise();
     private final TreeMap<String, String> entries = new TreeMap<>();
@@ -70,7 +68,7 @@ final class GroupSessionState implements AdapterClient {
     private boolean asking = true;
 
     /** For the answer to the claim or change that is under way. */
-    private final MemberDeadline patience = new MemberDeadline();
+    private long patienceMs;
 
     private long offsetBytes;
     private int readCount;
@@ -82,17 +80,37 @@ final class GroupSessionState implements AdapterClient {
     /** As much of a write as fits one change. */
     private record Piece(Map<String, String> entries, int bytes, Promise<Void> done) {}
 
-    GroupSessionState(ConsumerGroupKey key, LoopServices services, String remoteHost, Runnable whenEnded) {
+    /**
+     * Names a consumer group.
+     *
+     * @param protocol labels the internal connection
+     * @param home the queue group that stores it
+     */
+    public record Key(String protocol, long tenantId, String tenant, String home, String groupId) {}
+
+    /** Why a future fails. */
+    public enum Failure {
+        /** Another coordinator may have the group. */
+        ENDED,
+        /** Too many reads wait. */
+        BUSY,
+        /** The group has no room for the write. */
+        FULL
+    }
+
+    /** @param failures makes the causes with which futures fail */
+    public GroupSessionState(Key key, LoopServices services, String remoteHost, Runnable whenEnded, Function<Failure, RuntimeException> failures) {
         this.key = key;
         this.services = services;
         this.whenEnded = whenEnded;
-        LinkTraits traits = LinkTraits.of("kafka", Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
+        this.failures = failures;
+        LinkTraits traits = LinkTraits.of(key.protocol(), Trait.CLOSES_WHEN_SENT_AWAY, Trait.INTERNAL)
                 .withHeap(1_500 + 2 * TextHeap.bytes(key.groupId()), 0, 0);
         this.gateway = new AdapterSession(services, services.peer(remoteHost), traits, this);
     }
 
     /** Completes when the copy has all entries. */
-    Future<Void> claim() {
+    public Future<Void> claim() {
         Credential credential = new Credential.Vouched(
                 key.tenantId(), key.tenant(), ConsumerGroupEntries.KEY_NAME, List.of("consume:" + key.home() + "/*"));
         gateway.core.open(new Login(credential, "group " + key.groupId(), 0, Features.PRESENCES, new byte[0]));
@@ -121,24 +139,24 @@ final class GroupSessionState implements AdapterClient {
 
     /** The request has been charged, so its wait for the tenant's rate is known. That is no silence of the shard. */
     private void awaitAnswer() {
-        patience.start(PATIENCE_MS + Math.min(MemberDeadline.MAX_HELD_MS, gateway.core.operationsPauseMs()));
+        patienceMs = PATIENCE_MS + Math.min(MAX_HELD_MS, gateway.core.operationsPauseMs());
     }
 
-    StoredConsumerGroup stored() {
+    public StoredConsumerGroup stored() {
         return new StoredConsumerGroup(entries);
     }
 
     /** The names in the writes that are still on their way. */
-    Stream<String> pendingNames() {
+    public Stream<String> pendingNames() {
         return pieces.stream().flatMap(piece -> piece.entries.keySet().stream());
     }
 
-    long offsetBytes() {
+    public long offsetBytes() {
         return offsetBytes;
     }
 
     /** Completes after all earlier writes, and only if no other coordinator had the group at this call. */
-    Future<Void> barrier() {
+    public Future<Void> barrier() {
         return write(Map.of());
     }
 
@@ -146,10 +164,10 @@ final class GroupSessionState implements AdapterClient {
      * Copies entries after a {@link #barrier}. Reads that wait together get their copies at once, so each is charged
      * first. One read always gets through, and so do small ones.
      */
-    <T> Future<T> read(long storedBytes, Supplier<Future<T>> copy) {
+    public <T> Future<T> read(long storedBytes, Supplier<Future<T>> copy) {
         long bytes = 2 * storedBytes;
         if (readCount > 0 && bytes > SMALL_READ_BYTES && heap().refusal(bytes) != null) {
-            return GroupRefusal.of(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
+            return Future.failedFuture(failures.apply(Failure.BUSY));
         }
         readCount++;
         heap().add(bytes);
@@ -160,9 +178,9 @@ final class GroupSessionState implements AdapterClient {
     }
 
     /** Sets the entries in their order; an empty value removes one. A write that fails may be done in part. */
-    Future<Void> write(Map<String, String> changes) {
+    public Future<Void> write(Map<String, String> changes) {
         if (hasEnded()) {
-            return GroupRefusal.of(KafkaError.NOT_COORDINATOR);
+            return Future.failedFuture(failures.apply(Failure.ENDED));
         }
         List<Future<Void>> all = new ArrayList<>(1);
         Map<String, String> part = new HashMap<>();
@@ -232,7 +250,7 @@ final class GroupSessionState implements AdapterClient {
             singleCount = count;
         } else {
             report(response.cause());
-            take().done.fail(new GroupRefusal(KafkaError.COORDINATOR_NOT_AVAILABLE));
+            take().done.fail(failures.apply(Failure.FULL));
         }
         asking = false;
         sendNext();
@@ -243,16 +261,16 @@ final class GroupSessionState implements AdapterClient {
         return pieces.remove();
     }
 
-    Map<String, String> fenced(Map<String, String> change) {
+    public Map<String, String> fenced(Map<String, String> change) {
         Map<String, String> all = new HashMap<>(change);
         all.putAll(fence);
         return all;
     }
 
     /** It has no order with the writes. */
-    Future<StepOutcome> transact(TransactionStep step) {
+    public Future<StepOutcome> transact(TransactionStep step) {
         if (hasEnded()) {
-            return GroupRefusal.of(KafkaError.NOT_COORDINATOR);
+            return Future.failedFuture(failures.apply(Failure.ENDED));
         }
         Promise<StepOutcome> outcome = Promise.promise();
         steps.add(outcome);
@@ -267,11 +285,11 @@ final class GroupSessionState implements AdapterClient {
     }
 
     /** False once the copy has an offset that a transaction may have committed or not. */
-    boolean isExact() {
+    public boolean isExact() {
         return exact;
     }
 
-    void copyStaged(String name, String value) {
+    public void copyStaged(String name, String value) {
         exact = false;
         copy(name, value);
     }
@@ -300,36 +318,36 @@ final class GroupSessionState implements AdapterClient {
     }
 
     /** @param what continues a sentence whose subject is the group */
-    void reportOfGroup(String what) {
+    public void reportOfGroup(String what) {
         services.reportRefusal(key.tenant(), RefusalTexts.printable(key.groupId()), "The consumer group " + what + ".");
     }
 
-    long nowNs() {
+    public long nowNs() {
         return services.timers().nowNs();
     }
 
-    HeapCharge heap() {
+    public HeapCharge heap() {
         return gateway.core.heap();
     }
 
-    boolean isBusy() {
+    public boolean isBusy() {
         return asking || !steps.isEmpty();
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return gateway.hasEnded();
     }
 
     /** Ends if the shard is silent for long, so that clients look for their coordinator again. */
-    void pass(long elapsedMs) {
-        patience.pass(elapsedMs, false);
-        if (asking && patience.hasExpired()) {
+    public void pass(long elapsedMs) {
+        patienceMs -= elapsedMs;
+        if (asking && patienceMs < 0) {
             close();
         }
     }
 
     /** Ends, and lets the session state expire so long after its last use. No write may be open. */
-    void release(long expiryMs) {
+    public void release(long expiryMs) {
         gateway.requests.askOnce(session ->
                 session.changeSessionState(key.home(), new SessionStateChange(fence, false, true, expiryMs)));
         close();
@@ -343,10 +361,10 @@ final class GroupSessionState implements AdapterClient {
         gateway.end();
         gateway.atEndOfTurn(gateway.core::closed);
         whenEnded.run();
-        claimed.tryFail(new GroupRefusal(KafkaError.NOT_COORDINATOR));
-        steps.forEach(step -> step.fail(new GroupRefusal(KafkaError.NOT_COORDINATOR)));
+        claimed.tryFail(failures.apply(Failure.ENDED));
+        steps.forEach(step -> step.fail(failures.apply(Failure.ENDED)));
         while (!pieces.isEmpty()) {
-            take().done.fail(new GroupRefusal(KafkaError.NOT_COORDINATOR));
+            take().done.fail(failures.apply(Failure.ENDED));
         }
     }
 

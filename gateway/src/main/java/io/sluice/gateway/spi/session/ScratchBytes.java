@@ -1,12 +1,18 @@
-package io.sluice.gatewaykafka.records;
+package io.sluice.gateway.spi.session;
 
+import java.util.function.IntFunction;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** A growing buffer that serves one batch after the other. <em>Confined to:</em> one thread. */
-final class ScratchBytes {
+/**
+ * A growing buffer that serves one batch after the other. <em>Confined to:</em> one thread.
+ *
+ * @param <E> is thrown when the content exceeds the limit
+ */
+public final class ScratchBytes<E extends Exception> {
+    private final IntFunction<E> tooLarge;
     private final ByteBuffer none = ByteBuffer.allocate(0);
     private ByteBuffer buffer = none;
     /** Between batches no tenant is charged for it, so the collector may take it. */
@@ -15,13 +21,18 @@ final class ScratchBytes {
     private int maxBytes;
     private int reservedBytes;
 
-    void begin(int newMaxBytes) {
+    /** @param tooLarge gets the limit */
+    public ScratchBytes(IntFunction<E> tooLarge) {
+        this.tooLarge = tooLarge;
+    }
+
+    public void begin(int newMaxBytes) {
         maxBytes = newMaxBytes;
         buffer = Objects.requireNonNullElse(spare.get(), none).clear();
     }
 
     /** The buffer, with room for that many more bytes. The room may reach beyond the limit. */
-    ByteBuffer reserve(int bytes) {
+    public ByteBuffer reserve(int bytes) {
         int needed = buffer.position() + bytes;
         reservedBytes = Math.max(reservedBytes, needed);
         if (needed > buffer.capacity()) {
@@ -35,35 +46,35 @@ final class ScratchBytes {
     }
 
     /** Counts bytes that were written into the buffer's array. */
-    void advance(int bytes) throws BadBatch {
+    public void advance(int bytes) throws E {
         buffer.position(buffer.position() + bytes);
         checkRoom(0);
     }
 
-    void checkRoom(long bytes) throws BadBatch {
+    public void checkRoom(long bytes) throws E {
         if (bytes > roomBytes()) {
-            throw BadBatch.tooLarge(maxBytes);
+            throw tooLarge.apply(maxBytes);
         }
     }
 
-    int roomBytes() {
+    public int roomBytes() {
         return maxBytes - buffer.position();
     }
 
     /** The most that can have been written for this batch. */
-    int reservedBytes() {
+    public int reservedBytes() {
         return reservedBytes;
     }
 
-    ByteBuffer written() {
+    public ByteBuffer written() {
         return buffer.slice(0, buffer.position());
     }
 
-    ByteBuffer copy() {
+    public ByteBuffer copy() {
         return ByteBuffer.wrap(Arrays.copyOf(buffer.array(), buffer.position()));
     }
 
-    void end() {
+    public void end() {
         reservedBytes = 0;
         buffer = none;
     }

@@ -1,0 +1,105 @@
+package io.sluice.gatewayrocketmq;
+
+import io.sluice.gatewayrocketmq.wire.Command;
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.protocol.ErrorCode;
+import io.vertx.core.Future;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
+import java.util.List;
+import java.util.Map;
+import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.sluice.gatewayrocketmq.wire.Response;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+
+/**
+ * Serves the requests about offsets of one connection. Clients count from 0, and streams from 1. Methods throw
+ * {@link Declined}. <em>Confined to:</em> the connection's event loop.
+ */
+record Offsets(RocketLink link, Topics topics, Groups groups) {
+    /** Clients wait five seconds for a committed offset. */
+    private static final int QUERY_WAIT_MS = 4_000;
+
+    /** Serves UPDATE_CONSUMER_OFFSET. */
+    Future<Response> update(Command request) {
+        GroupChannel channel = commit(request, 0);
+        return request.isOneWay() ? Future.succeededFuture(Response.OK) : link.loop.within(QUERY_WAIT_MS, channel.flush().map(Response.OK));
+    }
+
+    /** Passes the request's {@code commitOffset} to its consumer group, unless the topic does not exist. */
+    GroupChannel commit(Command request, int delayMs) {
+        String name = request.text("topic");
+        topics.requireConsume(name);
+        GroupChannel channel = groups.channel(request.text("consumerGroup"));
+        Topic topic = topics.find(name);
+        int partition = request.integer("queueId", -1);
+        long offset = request.number("commitOffset");
+        if (topic != null && offset >= 0) {
+            String queue = topic.address(partition).queue();
+            channel.commit(new CommittedOffset(queue, partition, topic.id(), offset, -1, link.loop.node.nowMs().getAsLong(), 0, ""), delayMs);
+        }
+        return channel;
+    }
+
+    /**
+     * Serves QUERY_CONSUMER_OFFSET. As in RocketMQ, a group without an offset gets 0 while the partition has its first
+     * message. Otherwise a consumer that starts at the end would skip what was sent just before it joined.
+     */
+    Future<Response> query(Command request) {
+        String name = request.text("topic");
+        int partition = request.integer("queueId", -1);
+        boolean beginsAtZero = Boolean.parseBoolean(request.text("setZeroIfNotFound", "true"));
+        topics.requireConsume(name);
+        Response none = Response.of(ResponseCode.QUERY_NOT_FOUND, "the consumer group has no offset in this queue");
+        Response zero = beginsAtZero ? Response.of("offset", 0) : none;
+        Future<Response> response = groups.channel(request.text("consumerGroup")).offset(Topics.queueOf(name), partition, QUERY_WAIT_MS).compose(stored -> {
+            // This node may not have heard of the topic yet.
+            Topic topic = topics.find(name);
+            if (stored.isPresent() && (topic == null || topic.id() == stored.get().topicId())) {
+                return Future.succeededFuture(Response.of("offset", stored.get().offset()));
+            }
+            return topic == null || !beginsAtZero
+                    ? Future.succeededFuture(zero)
+                    : find(topic, partition, StreamReader.NO_TIME).map(place -> place.firstOffset() <= 1 ? zero : none);
+        });
+        return link.loop.within(QUERY_WAIT_MS, response);
+    }
+
+    /** Serves the requests for the first offset, the end, an offset by time, and the time of the first message. */
+    Future<Response> search(Command request) {
+        String name = request.text("topic");
+        topics.requireAny(name);
+        int code = request.code();
+        if (Topics.isRetry(name) && topics.find(name) == null) {
+            return Future.succeededFuture(Response.of(Map.of("offset", "0", "timestamp", "-1")));
+        }
+        boolean byTime = code == RequestCode.SEARCH_OFFSET_BY_TIMESTAMP;
+        boolean wantsLast = byTime && request.text("boundaryType", "").equalsIgnoreCase("upper");
+        long timeMs = byTime
+                ? Math.max(0, Math.min(request.number("timestamp"), Long.MAX_VALUE - 1)) + (wantsLast ? 1 : 0)
+                : code == RequestCode.GET_EARLIEST_MSG_STORETIME ? 0 : StreamReader.NO_TIME;
+        Future<Place> found = find(topics.get(name), request.integer("queueId", -1), timeMs);
+        return link.loop.within(Groups.WAIT_MS, found).map(place -> switch (code) {
+            case RequestCode.GET_MIN_OFFSET -> Response.of("offset", place.firstOffset() - 1);
+            case RequestCode.GET_MAX_OFFSET -> Response.of("offset", place.stableOffset() - 1);
+            case RequestCode.GET_EARLIEST_MSG_STORETIME -> Response.of("timestamp", Math.max(-1, place.timeMs()));
+            default -> Response.of("offset", Math.max(place.firstOffset(), place.offset() - (wantsLast ? 1 : 0)) - 1);
+        });
+    }
+
+    private Future<Place> find(Topic topic, int partition, long timeMs) {
+        return link.core.streams().find(List.of(new StreamReader.Search(topic.address(partition), timeMs))).map(places -> reached(places.get(0)));
+    }
+
+    /** Returns the place if its stream has responded. */
+    static Place reached(Place place) {
+        return switch (place.status()) {
+            case OK, OUT_OF_RANGE -> place;
+            case NOT_FOUND -> throw Declined.of(ErrorCode.NOT_FOUND, "the topic was deleted: create it again");
+            case FORBIDDEN -> throw Declined.of(ErrorCode.FORBIDDEN, "the key needs the permission to consume the topic");
+            case UNAVAILABLE -> throw Declined.unavailable("the queue's shard has no leader: try again");
+        };
+    }
+}

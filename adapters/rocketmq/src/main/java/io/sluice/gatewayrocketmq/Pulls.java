@@ -1,0 +1,147 @@
+package io.sluice.gatewayrocketmq;
+
+import io.sluice.gatewayrocketmq.wire.Command;
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.vertx.core.Future;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
+import java.util.Map;
+import io.sluice.gatewayrocketmq.wire.MessageCodec;
+import java.util.Objects;
+import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gatewayrocketmq.wire.Response;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.gateway.spi.StreamReader;
+import java.util.function.Supplier;
+import io.sluice.gateway.spi.StreamReader.From;
+import io.sluice.gateway.spi.StreamReader.Place;
+
+/** Serves the pulls of one connection. Each reads one partition. <em>Confined to:</em> the connection's event loop. */
+record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, MessageCodec codec) {
+    private static final int MAX_PULL_COUNT = 1_024;
+    private static final int MAX_PULL_BYTES = 1 << 20;
+    private static final int MAX_HOLD_MS = 30_000;
+
+    /** A pull whose filter has skipped all messages reads eight times as many, up to this number. */
+    private static final int MAX_SCAN_COUNT = 4_096;
+
+    /** How often a pull looks whether its retry topic exists by now. */
+    private static final int RETRY_TOPIC_CHECK_MS = 1_000;
+
+    /** The bits of {@code sysFlag}. */
+    private static final int HAS_COMMIT = 1;
+
+    private static final int MAY_WAIT = 2;
+    private static final int HAS_FILTER = 4;
+
+    private record Pull(String topic, int partition, long offset, int maxCount, int maxBytes, long endMs) {}
+
+    /** @throws Declined if the request is malformed or not permitted */
+    Future<Response> pull(Command request) {
+        String topic = request.text("topic");
+        topics.requireConsume(topic);
+        int flags = request.integer("sysFlag", 0);
+        if ((flags & HAS_COMMIT) != 0) {
+            offsets.commit(request, GroupChannel.GATHER_MS);
+        }
+        int maxBytes = request.integer("maxMsgBytes", 0);
+        long waitMs = (flags & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis", 0);
+        Pull pull = new Pull(
+                topic,
+                request.integer("queueId", -1),
+                Math.max(-1, Math.min(request.number("queueOffset"), Long.MAX_VALUE - 1)),
+                Math.max(1, Math.min(request.integer("maxMsgNums", 1), MAX_PULL_COUNT)),
+                maxBytes <= 0 ? MAX_PULL_BYTES : Math.min(maxBytes, MAX_PULL_BYTES),
+                link.loop.nowMs() + Math.max(0, Math.min(waitMs, MAX_HOLD_MS)));
+        return filter(request, flags).compose(filter -> read(pull, filter, pull.offset, pull.maxCount));
+    }
+
+    /**
+     * Finds the filter, which most pulls leave out. A held pull gets the one of the latest heartbeat. If the filter is
+     * not known, tags are left to the client, which checks them anyway. It does not check SQL.
+     */
+    private Future<Supplier<MessageFilter>> filter(Command request, int flags) {
+        String type = request.text("expressionType", "");
+        if ((flags & HAS_FILTER) != 0) {
+            MessageFilter own = MessageFilter.of(type, request.text("subscription", ""), 0);
+            link.worked((int) own.heapBytes());
+            return Future.succeededFuture(() -> own);
+        }
+        String group = Topics.valid("consumer group's name", request.text("consumerGroup"));
+        String topic = request.text("topic");
+        long version = request.number("subVersion", 0);
+        MessageFilter known = groups.filter(group, topic, version);
+        Future<MessageFilter> found = known != null || !type.equals(MessageFilter.SQL)
+                ? Future.succeededFuture(Objects.requireNonNullElse(known, MessageFilter.ALL))
+                : askCoordinator(group, topic, version);
+        return found.map(first -> () -> Objects.requireNonNullElse(groups.filter(group, topic, version), first));
+    }
+
+    private Future<MessageFilter> askCoordinator(String group, String topic, long version) {
+        return groups.channel(group).filter(topic, version, Groups.WAIT_MS).map(expression -> {
+            MessageFilter filter = MessageFilter.of(
+                    MessageFilter.SQL,
+                    expression.orElseThrow(() -> new Declined(ResponseCode.SUBSCRIPTION_NOT_LATEST, "the subscription's filter is not known: pull again after the next heartbeat")),
+                    version);
+            if (groups.filter(group, topic, version) == null) {
+                groups.remember(group, topic, filter);
+            }
+            return filter;
+        });
+    }
+
+    /** @param offset beyond that of the pull if the filter has skipped messages */
+    private Future<Response> read(Pull pull, Supplier<MessageFilter> filter, long offset, int scanCount) {
+        int waitMs = offset > pull.offset ? 0 : (int) Math.max(0, pull.endMs - link.loop.nowMs());
+        if (Topics.isRetry(pull.topic) && topics.find(pull.topic) == null) {
+            return awaitRetryTopic(pull, filter, waitMs);
+        }
+        Topic topic = topics.get(pull.topic);
+        From from = topic.from(pull.partition, offset, pull.maxBytes, scanCount);
+        PulledMessages.Wanted wanted = new PulledMessages.Wanted(topic, pull.partition, pull.maxCount);
+        return link.core.streams().pollConcurrently(from, waitMs, () -> new PulledMessages(link.wire, wanted, filter.get(), codec)).compose(polled -> {
+            PulledMessages read = (PulledMessages) polled.filled();
+            Place place = polled.places().get(0);
+            if (read != null && read.encoded.length > 0) {
+                return Future.succeededFuture(new Response(ResponseCode.SUCCESS, "FOUND", fields(place, read.nextOffset), read.encoded, read.room));
+            } else if (read == null) {
+                return Future.succeededFuture(empty(pull, Offsets.reached(place), offset));
+            }
+            read.drop();
+            return read.nextOffset < place.stableOffset() - 1 && scanCount < MAX_SCAN_COUNT
+                    ? read(pull, filter, read.nextOffset, Math.min(8 * scanCount, MAX_SCAN_COUNT))
+                    : Future.succeededFuture(response(ResponseCode.PULL_RETRY_IMMEDIATELY, place, read.nextOffset));
+        });
+    }
+
+    /** Clients commit the offset of PULL_OFFSET_MOVED, so only a certain OUT_OF_RANGE leads to it. */
+    private static Response empty(Pull pull, Place place, long offset) {
+        if (place.status() == StreamReader.Status.OUT_OF_RANGE) {
+            long first = place.firstOffset() - 1;
+            return response(ResponseCode.PULL_OFFSET_MOVED, place, offset < first ? first : place.stableOffset() - 1);
+        }
+        // Compaction and Kafka's transactions leave gaps.
+        long next = Math.max(offset, Math.min(place.offset(), place.stableOffset()) - 1);
+        return response(next > pull.offset ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.PULL_NOT_FOUND, place, next);
+    }
+
+    private Future<Response> awaitRetryTopic(Pull pull, Supplier<MessageFilter> filter, int waitMs) {
+        if (waitMs == 0 || link.gateway.hasEnded()) {
+            Place nothing = new Place(StreamReader.Status.OK, 1, 1, 1, StreamReader.NO_TIME, 0, 1);
+            return Future.succeededFuture(response(ResponseCode.PULL_NOT_FOUND, nothing, pull.offset));
+        }
+        return Future.<Void>future(due -> link.gateway.after(Math.min(waitMs, RETRY_TOPIC_CHECK_MS), due::complete))
+                .compose(due -> read(pull, filter, pull.offset, pull.maxCount));
+    }
+
+    private static Response response(ResponseCode code, Place place, long nextOffset) {
+        return new Response(code, "", fields(place, nextOffset), Response.NO_BODY, Reservation.NONE);
+    }
+
+    private static Map<String, String> fields(Place place, long nextOffset) {
+        return Map.of(
+                "suggestWhichBrokerId", "0",
+                "nextBeginOffset", Long.toString(nextOffset),
+                "minOffset", Long.toString(place.firstOffset() - 1),
+                "maxOffset", Long.toString(place.stableOffset() - 1));
+    }
+}

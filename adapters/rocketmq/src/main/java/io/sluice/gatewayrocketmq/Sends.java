@@ -1,0 +1,267 @@
+package io.sluice.gatewayrocketmq;
+
+import io.sluice.gateway.spi.session.AppendLanes;
+import java.util.UUID;
+import java.util.Base64;
+import java.nio.ByteBuffer;
+import io.sluice.gatewayrocketmq.wire.Command;
+import io.sluice.protocol.Decision;
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.ErrorCode;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import io.sluice.gatewayrocketmq.wire.MessageCodec;
+import io.sluice.gatewayrocketmq.wire.MessageProperties;
+import java.util.Objects;
+import io.sluice.gatewayrocketmq.wire.Position;
+import io.vertx.core.Promise;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gatewayrocketmq.wire.Response;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.gatewayrocketmq.wire.RocketMessage;
+import io.sluice.gatewayrocketmq.wire.SendRequest;
+import io.sluice.gatewayrocketmq.wire.StoredForm;
+import java.util.StringJoiner;
+import io.sluice.protocol.TextHeap;
+import java.util.concurrent.ThreadLocalRandom;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.util.NetUtil;
+
+/**
+ * Serves the sends and recalls of one connection. A plain message is appended to its partition. A delayed or half
+ * message is published with a {@link Deferral}, under a random id: a client's unique key stays the same when its
+ * application sends one object twice. Methods throw {@link Declined}.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+final class Sends {
+    private static final int RETRY_MS = 100;
+
+    private final RocketLink link;
+    private final Topics topics;
+    private final Groups groups;
+    private final Transactions transactions;
+    private final MessageCodec codec;
+    private final AppendLanes lanes;
+    private final byte[] bornHost;
+
+    Sends(RocketLink link, Topics topics, Groups groups, Transactions transactions, MessageCodec codec) {
+        this.link = link;
+        this.topics = topics;
+        this.groups = groups;
+        this.transactions = transactions;
+        this.codec = codec;
+        this.lanes = new AppendLanes(link.gateway, link.input::pause);
+        this.bornHost = Objects.requireNonNullElse(NetUtil.createByteArrayFromIpAddressString(link.wire.remoteHost()), new byte[Integer.BYTES]);
+    }
+
+    static Declined tooLarge(int maxBytes) {
+        return Declined.illegal("the message exceeds " + maxBytes + " bytes: send less, or raise the tenant's messageBytes and gateway.maxFrameBytes");
+    }
+
+    Future<Response> send(SendRequest request) {
+        try {
+            String name = request.topic();
+            topics.requirePublish(name);
+            List<RocketMessage> messages = request.messages(link.loop.bodies.plain(link, request.command().body(), request.systemFlag()), bornHost);
+            if (request.isBatch() && (Topics.isRetry(name) || messages.stream().anyMatch(this::waits))) {
+                throw Declined.illegal("a batch cannot have delayed, transactional or retried messages: send them singly");
+            }
+            Target target = new Target(request.partition(), request.command().isOneWay(), request.producerGroup());
+            Future<String> chosen = Topics.isRetry(name) ? retryTarget(name, messages.get(0), request.maxRetries()) : Future.succeededFuture(name);
+            return holding(messages, chosen.compose(topics::getOrCreate)).compose(topic -> store(topic, target, messages, !topic.name().equals(name)));
+        } catch (Declined declined) {
+            link.core.countRejected(declined.code == ResponseCode.NO_PERMISSION ? ErrorCode.FORBIDDEN : ErrorCode.BAD_FRAME, 1);
+            throw declined;
+        }
+    }
+
+    /** @param partition negative for any */
+    private record Target(int partition, boolean oneWay, String producerGroup) {}
+
+    /** Charges messages while they wait for their topic. */
+    <T> Future<T> holding(List<RocketMessage> messages, Future<T> wait) {
+        if (wait.isComplete()) {
+            return wait;
+        }
+        long bytes = messages.stream().mapToLong(each -> each.body().length + TextHeap.sum(each.properties().values())).sum();
+        if (!link.wire.inflow().hasRoomFor(bytes)) {
+            throw Declined.of(ErrorCode.THROTTLED, "too many messages wait for their topic: send the message again");
+        }
+        link.wire.inflow().hold(bytes);
+        return wait.andThen(ended -> link.wire.inflow().hold(-bytes));
+    }
+
+    private boolean waits(RocketMessage message) {
+        return Delays.isHalf(message) || Delays.schedule(message, "", link.loop.node.nowMs().getAsLong()) != null;
+    }
+
+    /** A consumer sends to its retry topic if a send-back has failed. An ordered one does so when it gives up. */
+    private Future<String> retryTarget(String retryTopic, RocketMessage message, int maxRetries) {
+        String group = retryTopic.substring(Topics.RETRY_PREFIX.length());
+        message.properties().remove(MessageProperties.HALF_MESSAGE);
+        Future<Boolean> isDead = message.reconsumeTimes() > maxRetries || !topics.permissions().mayConsumeIn(topics.home)
+                ? Future.succeededFuture(message.reconsumeTimes() > maxRetries)
+                : groups.channel(group).hasLocks(Groups.WAIT_MS);
+        return isDead.map(dead -> {
+            String name = dead ? Topics.DEAD_LETTER_PREFIX + group : retryTopic;
+            topics.requirePublish(name);
+            return name;
+        });
+    }
+
+    private Future<Response> store(Topic topic, Target target, List<RocketMessage> messages, boolean isDead) {
+        int partition = target.partition < 0 || isDead ? ThreadLocalRandom.current().nextInt(topic.partitions()) : target.partition;
+        RocketMessage first = messages.get(0);
+        Map<String, String> fields = new HashMap<>();
+        fields.put("queueId", Integer.toString(partition));
+        fields.put("transactionId", first.property(MessageProperties.UNIQUE_KEY));
+        if (!isDead && waits(first)) {
+            return defer(topic, partition, first, target.producerGroup, fields).map(done -> Response.of(fields));
+        }
+        int count = messages.size();
+        return append(topic, partition, messages, target.oneWay).map(offset -> {
+            StringJoiner ids = new StringJoiner(",");
+            for (int i = 0; i < count; i++) {
+                ids.add(codec.id(new Position(Topics.isRetry(topic.name()), partition, offset + i).number()));
+            }
+            fields.put("msgId", ids.toString());
+            fields.put("queueOffset", Long.toString(offset));
+            return Response.of(fields);
+        });
+    }
+
+    /** Completes with the offset of the first message, from 0. */
+    Future<Long> append(Topic topic, int partition, List<RocketMessage> messages, boolean oneWay) {
+        QueueAddress address = topic.address(partition);
+        List<ByteBuffer> stored = messages.stream().map(each -> checked(StoredForm.write(each), messages.size())).toList();
+        long bytes = stored.stream().mapToLong(ByteBuffer::remaining).sum();
+        if (bytes > link.gateway.maxPublishBytes()) {
+            link.core.countRejected(ErrorCode.TOO_LARGE, stored.size());
+            throw Declined.illegal("the batch exceeds " + link.gateway.maxPublishBytes() + " bytes: send smaller batches");
+        }
+        ByteBuffer all = stored.get(0);
+        if (stored.size() > 1) {
+            all = ByteBuffer.allocate((int) bytes);
+            stored.forEach(all::put);
+            all.flip();
+        }
+        return lanes.append(address, stored.size(), all, oneWay).map(offset -> offset - 1);
+    }
+
+    /** @param count how many messages a refusal concerns */
+    private ByteBuffer checked(ByteBuffer message, int count) {
+        if (message.remaining() > link.core.maxMessageBytes()) {
+            link.core.countRejected(ErrorCode.TOO_LARGE, count);
+            throw tooLarge(link.core.maxMessageBytes());
+        }
+        return message;
+    }
+
+    /**
+     * END_TRANSACTION of Java 4 names no topic. It returns the position and the offset of this response, so these are
+     * the message's id and the topic's id.
+     */
+    private Future<Void> defer(Topic topic, int partition, RocketMessage message, String producerGroup, Map<String, String> fields) {
+        long number = newId();
+        String id = Transactions.idOf(number);
+        long nowMs = link.loop.node.nowMs().getAsLong();
+        fields.put("msgId", codec.id(number));
+        fields.put("queueOffset", Long.toString(Delays.isHalf(message) ? topic.id() : 0));
+        Deferral deferral = Delays.schedule(message, id, nowMs);
+        if (Delays.isHalf(message)) {
+            if (deferral != null) {
+                throw Declined.illegal("a transactional message cannot have a delay: remove the delay");
+            }
+            message.properties().remove(MessageProperties.HALF_MESSAGE);
+            deferral = Deferral.prepared(id, producerGroup, Delays.firstCheckMs(message));
+            transactions.prepared(producerGroup);
+        } else if (deferral == null) {
+            // Its time has come within this request.
+            deferral = Deferral.afterDelay(id, 0);
+        }
+        if (!deferral.isPrepared()) {
+            long dueMs = deferral.timeMs() + (deferral.kind() == Deferral.Kind.AT_TIME ? 0 : nowMs);
+            String key = Objects.requireNonNullElse(message.properties().get(MessageProperties.UNIQUE_KEY), id);
+            String handle = String.join(" ", "v1", topic.name(), Topics.BROKER, Long.toString(dueMs), key, id);
+            fields.put("recallHandle", Base64.getUrlEncoder().encodeToString(handle.getBytes(UTF_8)));
+        }
+        return defer(topic, partition, message, deferral);
+    }
+
+    static long newId() {
+        return UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE;
+    }
+
+    /** Completes when the message is stored, and waits. */
+    Future<Void> defer(Topic topic, int partition, RocketMessage message, Deferral deferral) {
+        Deferral placed = deferral.inPartition(topic.existing(partition));
+        String problem = placed.problem();
+        if (problem != null) {
+            throw Declined.illegal(problem);
+        }
+        Promise<Void> stored = Promise.promise();
+        publish(topic.address(), checked(placed.attachTo(StoredForm.write(message)), 1), link.loop.nowMs(), stored);
+        return stored.future();
+    }
+
+    /** Retries through an election. If an earlier attempt was stored after all, its id refuses the next one. */
+    private void publish(QueueAddress queue, ByteBuffer message, long sinceMs, Promise<Void> stored) {
+        link.gateway.publisher.publishOrRefuse(queue, message.duplicate(), refusal -> {
+            if (refusal == null || refusal.code == ErrorCode.ALREADY_EXISTS) {
+                stored.complete();
+            } else if (link.loop.nowMs() - sinceMs < patienceMs(refusal) && link.wire.inflow().hasRoomFor(message.remaining())) {
+                link.wire.inflow().hold(message.remaining());
+                link.gateway.after(RETRY_MS, () -> {
+                    link.wire.inflow().hold(-message.remaining());
+                    if (!link.gateway.hasEnded()) {
+                        publish(queue, message, sinceMs, stored);
+                    }
+                });
+            } else {
+                stored.fail(refusal);
+            }
+        });
+    }
+
+    /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
+    private int patienceMs(Refusal refusal) {
+        return switch (refusal.code) {
+            case UNAVAILABLE, NOT_FOUND -> AppendLanes.MAX_OUTAGE_MS;
+            case THROTTLED -> refusal.ofRate || link.core.publishHold() != null ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
+            default -> 0;
+        };
+    }
+
+    /** Serves RECALL_MESSAGE. The handle has RocketMQ's five words, which clients parse, and then the id. */
+    Future<Response> recall(Command request) {
+        String name = request.text("topic");
+        topics.requirePublish(name);
+        List<String> words;
+        try {
+            words = List.of(new String(Base64.getUrlDecoder().decode(request.text("recallHandle")), UTF_8).split(" ", -1));
+        } catch (IllegalArgumentException notBase64) {
+            words = List.of();
+        }
+        if (words.size() < 2) {
+            throw new Declined(ResponseCode.ILLEGAL_OPERATION, "the handle is not valid: use that of the SendResult");
+        }
+        String key = words.get(words.size() - 2);
+        String id = words.get(words.size() - 1);
+        String queue = topics.get(name).address().toString();
+        Future<DeferralOutcome> outcome = link.gateway.requests.ask(session -> session.decide(queue, id, Decision.CANCEL));
+        return link.loop.within(Groups.WAIT_MS, outcome).map(decided -> decided == DeferralOutcome.CANCELLED
+                ? Response.of(Map.of("msgId", key))
+                : Response.of(ResponseCode.ILLEGAL_OPERATION, "the message was due already, or the handle is of another topic"));
+    }
+
+    void clientLeft() {
+        lanes.clientLeft();
+    }
+}

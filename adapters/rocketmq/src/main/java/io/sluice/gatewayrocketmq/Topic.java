@@ -1,0 +1,48 @@
+package io.sluice.gatewayrocketmq;
+
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.tenantmanager.api.GroupView;
+import java.util.Objects;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.gateway.spi.StreamReader.From;
+
+/** A stream as a topic, at one moment. RocketMQ calls a partition a queue. Immutable. */
+record Topic(String name, TenantView tenant, String home, String queue, QueueView first) {
+    /** Returns an id that changes when the topic is created again. */
+    long id() {
+        return first.lastingId();
+    }
+
+    int partitions() {
+        return first.partitions();
+    }
+
+    /** Addresses the topic as a whole. */
+    QueueAddress address() {
+        return new QueueAddress(home, queue);
+    }
+
+    /** Returns the partition, or throws {@link Declined} if the topic lacks it. */
+int existing(int partition) {
+        if (partition < 0 || partition >= partitions()) {
+            throw new Declined(ResponseCode.SYSTEM_ERROR, "topic " + name + " has the queues 0 to " + (partitions() - 1) + ": choose one of them");
+        }
+        return partition;
+}
+
+QueueAddress address(int partition) {
+return new QueueAddress(Partitions.address(home, existing(partition)), queue);
+    }
+
+    /** @param offset from 0, whereas a stream counts from 1 */
+    From from(int partition, long offset, int maxBytes, int maxCount) {
+        QueueAddress address = address(partition);
+        GroupView group = Objects.requireNonNull(tenant.group(address.group()));
+        long streamId = Objects.requireNonNull(group.queues().get(queue)).queueId();
+        return new From(address, streamId, offset + 1, maxBytes, false, false, maxCount);
+    }
+}

@@ -1,0 +1,268 @@
+package io.sluice.gatewayrocketmq.groups;
+
+import java.util.stream.Collectors;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.vertx.core.Future;
+import io.sluice.gateway.spi.session.GroupSessionState;
+import java.util.HashMap;
+import io.sluice.gateway.spi.HeapCharge;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.vertx.core.Promise;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.ConsumerGroupEntries.Head;
+
+/**
+ * One consumer group while this node coordinates it. Beside the head and the offsets of {@link ConsumerGroupEntries},
+ * its session state has an entry for each member and for each lock. Leases are only in memory, and begin again when a
+ * coordinator loads the group.
+ *
+ * <p><em>Invariants:</em> a response about members, locks or offsets follows a fenced command in the log, so a deposed
+ * coordinator gives none. A failed write ends this object. <em>Confined to:</em> the group's event loop.
+ */
+final class LoadedGroup {
+    static final int MAX_WATCH_MS = 5_000;
+    static final int MAX_MEMBERS = 1_000;
+
+    /** Outlasts the 30 s after which a client that has lost its node sends a heartbeat to another one. */
+    static final int MEMBER_LEASE_MS = 45_000;
+
+    /** Twice the time for which clients trust a lock. */
+    static final int LOCK_LEASE_MS = 60_000;
+
+    /** Followed by the client id. The value is a JSON object with the member's connection and SQL filters. */
+    private static final String MEMBER_PREFIX = "r:";
+
+    /** Followed by the stream, a colon and the partition. The value is the client id. */
+    private static final String LOCK_PREFIX = "l:";
+
+    private static final String PROTOCOL_TYPE = "rocketmq";
+    private static final int LINGER_MS = 10_000;
+    private static final int RETENTION_WITHOUT_OFFSETS_MS = 600_000;
+    private static final int LEASE_HEAP_BYTES = 400;
+
+    private final GroupSessionState store;
+    private final HeapCharge heap;
+    private final Map<String, Member> members = new TreeMap<>();
+    private final Map<String, Lock> locks = new HashMap<>();
+
+    /** Changes with the member list. It begins at random, so that a new coordinator notifies all members. */
+    private long version = ThreadLocalRandom.current().nextLong();
+
+    /** The sum of the ticks. */
+    private long nowMs;
+
+    private long lastCallMs;
+
+    private record Lock(String client, long endMs) {}
+
+    private static final class Member {
+        final String entry;
+        final String connection;
+        long endMs;
+        long watchEndMs;
+
+        @Nullable Promise<Void> watch;
+
+        Member(String entry, long endMs) {
+            this.entry = entry;
+            this.connection = new JsonObject(entry).getString(GroupCall.CONNECTION);
+            this.endMs = endMs;
+        }
+
+        void wake() {
+            Promise<Void> waiting = watch;
+            watch = null;
+            if (waiting != null) {
+                waiting.complete();
+            }
+        }
+    }
+
+    LoadedGroup(GroupSessionState store) {
+        this.store = store;
+        this.heap = store.heap().part(0);
+        store.stored().entries().forEach((name, value) -> {
+            if (name.startsWith(MEMBER_PREFIX)) {
+                members.put(name.substring(MEMBER_PREFIX.length()), new Member(value, MEMBER_LEASE_MS));
+            } else if (name.startsWith(LOCK_PREFIX)) {
+                locks.put(name.substring(LOCK_PREFIX.length()), new Lock(value, LOCK_LEASE_MS));
+            }
+        });
+    }
+
+    Future<JsonObject> serve(GroupCall call) {
+        lastCallMs = nowMs;
+        JsonObject in = call.details();
+        String client = in.getString(GroupCall.CLIENT, "");
+        return switch (call.kind()) {
+            case JOIN -> join(client, in);
+            case LEAVE -> leave(client, in.getString(GroupCall.CONNECTION));
+            case WATCH -> watch(client, in.getString(GroupCall.CONNECTION), in.getLong(GroupCall.VERSION));
+            case MEMBERS -> write(Map.of(), JsonObject.of(GroupCall.NAMES, new JsonArray(List.copyOf(members.keySet()))));
+            case FILTER -> Future.succeededFuture(filter(in.getString(GroupCall.NAME), in.getLong(GroupCall.VERSION)));
+            case COMMIT -> commit(in.getJsonObject(GroupCall.OFFSETS));
+            case OFFSET -> store.barrier().map(done -> JsonObject.of(GroupCall.VALUE, store.stored().entries().get(in.getString(GroupCall.NAME))));
+            case LOCK -> lock(client, GroupCall.names(in));
+            case UNLOCK -> unlock(client, GroupCall.names(in));
+            case HAS_LOCKS -> write(Map.of(), JsonObject.of(GroupCall.VALUE, !locks.isEmpty()));
+        };
+    }
+
+    private Future<JsonObject> write(Map<String, String> changes, JsonObject response) {
+        return store.write(changes).onFailure(cause -> store.close()).map(response);
+    }
+
+    private String head() {
+        return new Head(0, members.size(), PROTOCOL_TYPE).value();
+    }
+
+    private Future<JsonObject> join(String client, JsonObject in) {
+        String entry = JsonObject.of(GroupCall.CONNECTION, in.getString(GroupCall.CONNECTION), GroupCall.FILTERS, in.getJsonObject(GroupCall.FILTERS)).encode();
+        Member old = members.get(client);
+        if (old != null && old.entry.equals(entry)) {
+            old.endMs = nowMs + MEMBER_LEASE_MS;
+            return store.isBusy() ? write(Map.of(), new JsonObject()) : Future.succeededFuture(new JsonObject());
+        } else if (old == null && members.size() >= MAX_MEMBERS) {
+            return Future.succeededFuture(GroupCall.error("the consumer group has " + MAX_MEMBERS + " members already: stop some", true));
+        }
+        members.put(client, new Member(entry, nowMs + MEMBER_LEASE_MS));
+        if (old != null) {
+            old.wake();
+        }
+        return store(client, entry, old == null);
+    }
+
+    private Future<JsonObject> leave(String client, @Nullable String connection) {
+        Member member = members.get(client);
+        if (member == null || (connection != null && !connection.equals(member.connection))) {
+            return write(Map.of(), new JsonObject());
+        }
+        members.remove(client);
+        member.wake();
+        return store(client, "", true);
+    }
+
+    private Future<JsonObject> store(String client, String entry, boolean changesList) {
+        return write(Map.of(MEMBER_PREFIX + client, entry, ConsumerGroupEntries.HEAD, head()), new JsonObject()).onSuccess(done -> {
+            if (changesList) {
+                version++;
+                wakeAll();
+            }
+        });
+    }
+
+    /** Responds to all watches, which their connections then repeat. */
+    void wakeAll() {
+        List.copyOf(members.values()).forEach(Member::wake);
+    }
+
+    private Future<JsonObject> watch(String client, String connection, long knownVersion) {
+        Member member = members.get(client);
+        Future<Void> due = Future.succeededFuture();
+        if (member != null && member.connection.equals(connection)) {
+            member.wake();
+            member.endMs = nowMs + MEMBER_LEASE_MS;
+            if (knownVersion == version) {
+                Promise<Void> watch = Promise.promise();
+                member.watch = watch;
+                member.watchEndMs = nowMs + MAX_WATCH_MS;
+                due = watch.future();
+            }
+        }
+        return due.map(woken -> {
+            Member now = members.get(client);
+            return now == null ? new JsonObject() : JsonObject.of(GroupCall.CONNECTION, now.connection, GroupCall.VERSION, version);
+        });
+    }
+
+    /** A pull names no client, but the version of its subscription is a timestamp that tells members apart. */
+    private JsonObject filter(String topic, long subscriptionVersion) {
+        String key = topic + " " + subscriptionVersion;
+        String quoted = Json.encode(key);
+        return members.values().stream()
+                .filter(member -> member.entry.contains(quoted))
+                .findFirst()
+                .map(member -> JsonObject.of(GroupCall.VALUE, new JsonObject(member.entry).getJsonObject(GroupCall.FILTERS).getString(key)))
+                .orElseGet(JsonObject::new);
+    }
+
+    /** Clients commit all their offsets every five seconds. Those that have not moved are not logged. */
+    private Future<JsonObject> commit(JsonObject offsets) {
+        Map<String, String> changes = new HashMap<>();
+        for (String name : offsets.fieldNames()) {
+            String value = offsets.getString(name);
+            String old = store.stored().entries().get(name);
+            if (store.isBusy() || old == null || !isSame(CommittedOffset.of(name, old), CommittedOffset.of(name, value))) {
+                changes.put(name, value);
+            }
+        }
+        if (changes.isEmpty()) {
+            return Future.succeededFuture(new JsonObject());
+        } else if (store.stored().head() == null) {
+            changes.put(ConsumerGroupEntries.HEAD, head());
+        }
+        return write(changes, new JsonObject());
+    }
+
+    /** An offset is written again after a day, since a group without members expires unless it changes. */
+    private static boolean isSame(CommittedOffset old, CommittedOffset fresh) {
+        return old.offset() == fresh.offset() && old.topicId() == fresh.topicId() && fresh.committedMs() - old.committedMs() < TimeUnit.DAYS.toMillis(1);
+    }
+
+    private Future<JsonObject> lock(String client, List<String> names) {
+        Map<String, String> changes = new HashMap<>();
+        JsonArray granted = new JsonArray();
+        for (String name : names) {
+            Lock old = locks.get(name);
+            if (old == null) {
+                changes.put(LOCK_PREFIX + name, client);
+            }
+            if (old == null || old.client.equals(client)) {
+                locks.put(name, new Lock(client, nowMs + LOCK_LEASE_MS));
+                granted.add(name);
+            }
+        }
+        return write(changes, JsonObject.of(GroupCall.NAMES, granted));
+    }
+
+    private Future<JsonObject> unlock(String client, List<String> names) {
+        Map<String, String> changes = new HashMap<>();
+        for (String name : names) {
+            Lock lock = locks.get(name);
+            if (lock != null && lock.client.equals(client)) {
+                locks.remove(name);
+                changes.put(LOCK_PREFIX + name, "");
+            }
+        }
+        return write(changes, new JsonObject());
+    }
+
+    /** Ends the leases and watches that are due, and unloads a group that is not used. */
+    void pass(long elapsedMs) {
+        nowMs += elapsedMs;
+        for (String client : List.copyOf(members.keySet())) {
+            Member member = members.get(client);
+            if (member != null && member.endMs <= nowMs) {
+                leave(client, null);
+            } else if (member != null && member.watchEndMs <= nowMs) {
+                member.wake();
+            }
+        }
+        locks.entrySet().stream()
+                .filter(each -> each.getValue().endMs <= nowMs)
+                .collect(Collectors.groupingBy(each -> each.getValue().client, Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
+                .forEach(this::unlock);
+        heap.set((long) LEASE_HEAP_BYTES * (members.size() + locks.size()));
+        if (members.isEmpty() && locks.isEmpty() && nowMs - lastCallMs >= LINGER_MS && !store.isBusy()) {
+            store.release(store.offsetBytes() > 0 ? GroupSessionState.RETENTION_MS : RETENTION_WITHOUT_OFFSETS_MS);
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package io.sluice.gateway.spi.session;
+
+import java.util.function.Predicate;
+import io.sluice.gateway.spi.BatchThrottle.Claim;
+import io.sluice.gateway.spi.ClientConnection.BatchRoom;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Hold;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.Stamp;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import it.unimi.dsi.fastutil.booleans.BooleanConsumer;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Appends the messages of one client to streams in order, and tells their offsets. It is for protocols whose clients
+ * have no sequence numbers. Each partition has a <em>lane</em>, which joins the waiting appends into one batch.
+ *
+ * <p><em>Invariants:</em> a lane has at most one batch under way, and repeats it with the same stamp. So a retry
+ * neither doubles nor reorders messages. <em>Confined to:</em> the client's event loop.
+ */
+public final class AppendLanes implements AdapterAppender.Listener {
+    /** How long an append waits for a rate, unless it is patient. */
+    public static final int MAX_THROTTLE_MS = 1_000;
+
+    /** How long an append waits for a shard. That outlasts an election. */
+    public static final int MAX_OUTAGE_MS = 10_000;
+
+    private static final int MAX_WAITING_BYTES = 1 << 20;
+    private static final int MAX_JOINED_BYTES = 256 << 10;
+    private static final int APPEND_BYTES = 256;
+    private static final int LANE_HEAP_BYTES = 600;
+
+    /** The time between two attempts, and between two checks of the deadlines. */
+    private static final int TICK_MS = 50;
+
+    private static final Refusal OVER_RATE = Refusal.of(
+            ErrorCode.THROTTLED, "the message waited a second for a publish rate: send more slowly, or raise the limit");
+    private static final Refusal NO_SHARD =
+            Refusal.of(ErrorCode.UNAVAILABLE, "the partition's shard does not respond: send the message again");
+
+    private final AdapterSession session;
+    private final AdapterAppender appender;
+    private final BooleanConsumer whenFull;
+    private final Map<QueueAddress, Lane> lanes = new HashMap<>();
+
+    /** The lanes that have appends, in the order of their turns. */
+    private final Set<Lane> busy = new LinkedHashSet<>();
+
+    private long waitingBytes;
+    private int outageMs = MAX_OUTAGE_MS;
+    private boolean sendPlanned;
+    private boolean ticking;
+
+    private record Append(int count, ByteBuffer messages, boolean patient, long sinceMs, Promise<Long> stored) {}
+
+    /** @param whenFull hears when the caller must stop taking messages from its client, and when it may go on */
+    public AppendLanes(AdapterSession session, BooleanConsumer whenFull) {
+        this.session = session;
+        this.appender = session.appender(this);
+        this.whenFull = whenFull;
+    }
+
+    /**
+     * Stores all of the messages or none. Completes with the offset of the first, or fails with a {@link Refusal}.
+     * After {@code UNAVAILABLE} and {@code INTERNAL} they may be stored. Never completes once the session has ended.
+     *
+     * @param messages in wire form; they must not change any more
+     * @param patient whether they wait up to {@link Hold#MAX_MS} for a rate, since no client would hear of a refusal
+     */
+    public Future<Long> append(QueueAddress partition, int count, ByteBuffer messages, boolean patient) {
+        Lane lane = lanes.get(partition);
+        if (lane == null) {
+            HeapCharge heap = session.core.heap();
+            String refusal = lanes.isEmpty() ? null : heap.refusal(LANE_HEAP_BYTES);
+            if (refusal != null) {
+                return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, refusal));
+            }
+            heap.add(LANE_HEAP_BYTES);
+            lane = new Lane(partition);
+            lanes.put(partition, lane);
+        }
+        Append append = new Append(count, messages, patient, nowMs(), Promise.promise());
+        lane.waiting.add(append);
+        busy.add(lane);
+        hold(append, 1);
+        sendSoon();
+        planTick();
+        return append.stored.future();
+    }
+
+    /** The client has left, perhaps after a timeout. It may repeat its messages elsewhere, so these wait less. */
+    public void clientLeft() {
+        outageMs = MAX_THROTTLE_MS;
+    }
+
+    @Override
+    public void rateAllows() {
+        send();
+    }
+
+    @Override
+    public void creditChanged() {
+        sendSoon();
+    }
+
+    @Override
+    public void notOpened(String group, Refusal refusal) {
+        for (Lane lane : List.copyOf(busy)) {
+            if (lane.address.group().equals(group)) {
+                lane.failed(refusal);
+            }
+        }
+    }
+
+    private void hold(Append append, int sign) {
+        boolean wasFull = waitingBytes > MAX_WAITING_BYTES;
+        long bytes = (long) sign * (APPEND_BYTES + append.messages.remaining());
+        waitingBytes += bytes;
+        session.peer.inflow().hold(bytes);
+        if (wasFull != (waitingBytes > MAX_WAITING_BYTES)) {
+            whenFull.accept(!wasFull);
+        }
+    }
+
+    private void sendSoon() {
+        if (!sendPlanned && !busy.isEmpty()) {
+            sendPlanned = true;
+            session.atEndOfTurn(() -> {
+                sendPlanned = false;
+                send();
+            });
+        }
+    }
+
+    private void send() {
+        for (Lane lane : List.copyOf(busy)) {
+            if (lane.waiting.isEmpty() && lane.batch.isEmpty()) {
+                busy.remove(lane);
+            } else if (!session.hasEnded() && lane.send()) {
+                busy.remove(lane);
+                busy.add(lane);
+            }
+        }
+    }
+
+    private void planTick() {
+        if (!ticking && !busy.isEmpty() && !session.hasEnded()) {
+            ticking = true;
+            session.after(TICK_MS, () -> {
+                ticking = false;
+                if (!session.hasEnded()) {
+                    List.copyOf(busy).forEach(Lane::tick);
+                    send();
+                    planTick();
+                }
+            });
+        }
+    }
+
+    private long nowMs() {
+        return Math.floorDiv(session.services.timers().nowNs(), 1_000_000);
+    }
+
+    private static long newProducerId() {
+        return UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE;
+    }
+
+    private final class Lane implements AdapterAppender.Appended {
+        final QueueAddress address;
+        final ArrayDeque<Append> waiting = new ArrayDeque<>(2);
+
+        /** The appends that have a stamp, and no outcome yet. */
+        List<Append> batch = List.of();
+
+        private Claim claim = new Claim();
+        private long producerId = newProducerId();
+        private int sequence;
+        private boolean underWay;
+        private boolean backsOff;
+        private boolean inDoubt;
+        private long throttledMs = Long.MIN_VALUE;
+        private long givesUpMs = Long.MAX_VALUE;
+
+        Lane(QueueAddress address) {
+            this.address = address;
+        }
+
+        /** Returns whether a batch has left. */
+        boolean send() {
+            if (underWay || backsOff) {
+                return false;
+            }
+            List<Append> next = batch.isEmpty() ? nextBatch() : batch;
+            int count = 0;
+            int bytes = 0;
+            for (Append append : next) {
+                count += append.count;
+                bytes += append.messages.remaining();
+            }
+            if (!appender.isReady(address, claim, count, bytes)) {
+                throttledMs = appender.hasCredit(address) ? nowMs() : throttledMs;
+                return false;
+            }
+            if (batch.isEmpty()) {
+                next.forEach(taken -> hold(waiting.remove(), -1));
+            }
+            batch = next;
+            underWay = true;
+            claim = new Claim();
+            appender.append(address, new Stamp(producerId, 0, sequence, true), count, joined(bytes), this);
+            return true;
+        }
+
+        /** Joins only what the rates admit now, since a larger batch would be stored on credit. */
+        private List<Append> nextBatch() {
+            BatchRoom room = waiting.size() == 1 ? new BatchRoom(0, 0) : session.core.batchRoom();
+            long maxBytes = Math.min(room.bytes(), Math.min(MAX_JOINED_BYTES, session.maxPublishBytes()));
+            List<Append> next = new ArrayList<>();
+            long count = 0;
+            long bytes = 0;
+            for (Append append : waiting) {
+                count += append.count;
+                bytes += append.messages.remaining();
+                if (!next.isEmpty() && (count > room.count() || bytes > maxBytes)) {
+                    break;
+                }
+                next.add(append);
+            }
+            return next;
+        }
+
+        private ByteBuffer joined(int bytes) {
+            if (batch.size() == 1) {
+                return batch.get(0).messages;
+            }
+            ByteBuffer all = ByteBuffer.allocate(bytes);
+            batch.forEach(append -> all.put(append.messages.duplicate()));
+            return all.flip();
+        }
+
+        @Override
+        public void stored(long firstOffset) {
+            long offset = firstOffset;
+            for (Append append : endBatch()) {
+                sequence = Stamp.next(sequence, append.count);
+                append.stored.complete(offset);
+                offset += append.count;
+            }
+        }
+
+        @Override
+        public void refused(Refusal refusal) {
+            underWay = false;
+            inDoubt |= refusal.code == ErrorCode.UNAVAILABLE
+                    || refusal.code == ErrorCode.INTERNAL
+                    || refusal.code == ErrorCode.CONFLICT;
+            failed(refusal);
+        }
+
+        /** Retries while the cause may pass. A shard may hear of a new stream later than this node. */
+        void failed(Refusal refusal) {
+            backsOff = true;
+            givesUpMs = Math.min(givesUpMs, nowMs() + outageMs);
+            if ((refusal.code.retryable() || refusal.code == ErrorCode.NOT_FOUND) && nowMs() < givesUpMs) {
+                return;
+            }
+            if (inDoubt) {
+                // The stream may have used up the stamp.
+                producerId = newProducerId();
+                sequence = 0;
+            }
+            List<Append> refused = endBatch();
+            refused.forEach(append -> append.stored.fail(refusal));
+            while (refused.isEmpty() && !waiting.isEmpty()) {
+                hold(waiting.element(), -1);
+                waiting.remove().stored.fail(refusal);
+            }
+        }
+
+        private List<Append> endBatch() {
+            List<Append> ended = batch;
+            batch = List.of();
+            underWay = false;
+            backsOff = false;
+            inDoubt = false;
+            givesUpMs = Long.MAX_VALUE;
+            sendSoon();
+            return ended;
+        }
+
+        /** Ends the back-off, and refuses the appends that have waited for too long. */
+        void tick() {
+            backsOff = false;
+            long nowMs = nowMs();
+            boolean throttled = throttledMs > nowMs - MAX_THROTTLE_MS;
+            int waitMs = throttled ? MAX_THROTTLE_MS : outageMs;
+            Predicate<Append> isLate = each -> nowMs - each.sinceMs >= (each.patient ? Hold.MAX_MS : waitMs);
+            List<Append> late = waiting.stream().filter(isLate).toList();
+            waiting.removeIf(isLate);
+            for (Append append : late) {
+                Refusal refusal = throttled ? OVER_RATE : NO_SHARD;
+                hold(append, -1);
+                session.core.countRejected(refusal.code, append.count);
+                append.stored.fail(refusal);
+            }
+        }
+    }
+}
