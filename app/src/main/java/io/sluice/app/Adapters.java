@@ -1,6 +1,5 @@
 package io.sluice.app;
 
-import io.sluice.gatewayrocketmq.RocketProtocol;
 import io.sluice.app.cluster.ClusterOverview;
 import io.sluice.app.start.AdapterPorts;
 import io.sluice.config.BrokerProtocol;
@@ -13,6 +12,7 @@ import io.sluice.gatewayamqp091.RabbitProtocol;
 import io.sluice.gatewayeventbus.EventBusProtocol;
 import io.sluice.gatewaykafka.KafkaProtocol;
 import io.sluice.gatewaymqtt.MqttProtocol;
+import io.sluice.gatewayrocketmq.RocketProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.ClusterClock;
@@ -45,7 +45,10 @@ record Adapters(
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));
-        return all.stream().filter(protocol -> protocol instanceof RocketProtocol || !protocol.endpoints().isEmpty()).toList();
+        return all.stream()
+                .filter(protocol -> protocol instanceof RocketProtocol
+                        || !protocol.endpoints().isEmpty())
+                .toList();
     }
 
     /** The switch has no default, so a protocol without an adapter does not compile. */
@@ -59,7 +62,13 @@ record Adapters(
                 List.of(new MqttProtocol(
                         ports.tcpAndWebSocket(protocol), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
             case KAFKA -> List.of(kafka(ports));
-case ROCKETMQ -> List.of(new RocketProtocol(ports.tcp(protocol), tenants.directory(), tenants.queueAdmin(), cluster.forRocketmq(config, bus), clock::nowMs));
+            case ROCKETMQ ->
+                List.of(new RocketProtocol(
+                        ports.tcp(protocol),
+                        tenants.directory(),
+                        tenants.queueAdmin(),
+                        cluster.forRocketmq(config, bus),
+                        clock::nowMs));
         };
     }
 

@@ -23,9 +23,9 @@ import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.LoadMeter;
 import io.sluice.app.start.AdapterPorts;
+import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.app.start.ClosingStack;
 import io.sluice.app.start.Endpoints;
-import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
@@ -418,7 +418,8 @@ final class NodeStarter {
         tenants.showLinks(gateway.runLinks(groups::ledShards));
         tenants.showOwners();
         tenants.showCluster(config.cluster().name(), config.node().id());
-        if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty() || !ports.tcp(BrokerProtocol.ROCKETMQ).isEmpty()) {
+        if (!ports.tcp(BrokerProtocol.KAFKA).isEmpty()
+                || !ports.tcp(BrokerProtocol.ROCKETMQ).isEmpty()) {
             parts.add("lag", tenants.watchLag(config.metrics().maxQueueSeries()));
         }
         announceStart(meters);
@@ -428,8 +429,11 @@ final class NodeStarter {
     private void warnOfGuessedAddresses() {
         for (BrokerProtocol protocol : BrokerProtocol.values()) {
             if (AdvertisedAddresses.areGuessed(protocol, config)) {
-                LOG.warn("{}'s clients are told to connect to 127.0.0.1. For clients on other machines or in other"
-                    + " containers, set gateway.advertisedHost or {}.advertisedAddress", protocol.title(), protocol.scheme());
+                LOG.warn(
+                        "{}'s clients are told to connect to 127.0.0.1. For clients on other machines or in other"
+                                + " containers, set gateway.advertisedHost or {}.advertisedAddress",
+                        protocol.title(),
+                        protocol.scheme());
             }
         }
     }

@@ -47,8 +47,8 @@ final class Relations {
         checkPorts();
         checkAdvertised("kafka.advertisedAddress", config.kafka().advertisedAddress());
         checkAdvertised("kafka.tlsAdvertisedAddress", config.kafka().tlsAdvertisedAddress());
-checkAdvertised("rocketmq.advertisedAddress", config.rocketmq().advertisedAddress());
-checkAdvertised("rocketmq.tlsAdvertisedAddress", config.rocketmq().tlsAdvertisedAddress());
+        checkAdvertised("rocketmq.advertisedAddress", config.rocketmq().advertisedAddress());
+        checkAdvertised("rocketmq.tlsAdvertisedAddress", config.rocketmq().tlsAdvertisedAddress());
         checkNodes();
         checkHeap();
         checkClientMemory();

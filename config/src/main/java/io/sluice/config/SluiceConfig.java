@@ -20,7 +20,7 @@ public record SluiceConfig(
         AmqpSettings amqp,
         MqttSettings mqtt,
         KafkaSettings kafka,
-RocketmqSettings rocketmq,
+        RocketmqSettings rocketmq,
         Format0Settings format0,
         MetricsSettings metrics,
         TracingSettings tracing,

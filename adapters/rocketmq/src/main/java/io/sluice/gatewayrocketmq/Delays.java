@@ -1,16 +1,18 @@
 package io.sluice.gatewayrocketmq;
 
 import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.gatewayrocketmq.wire.MessageProperties;
+import io.sluice.gatewayrocketmq.wire.RocketMessage;
 import io.sluice.protocol.Deferral;
 import java.util.List;
-import io.sluice.gatewayrocketmq.wire.MessageProperties;
-import org.jspecify.annotations.Nullable;
-import io.sluice.gatewayrocketmq.wire.RocketMessage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /** Reads from a message's properties whether it waits outside its topic. Methods throw {@link Declined}. Stateless. */
 final class Delays {
     /** The delays of the levels 1 to 18, as RocketMQ has them by default. */
-    private static final List<Integer> LEVEL_SECONDS = List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200);
+    private static final List<Integer> LEVEL_SECONDS =
+            List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200);
 
     private Delays() {}
 

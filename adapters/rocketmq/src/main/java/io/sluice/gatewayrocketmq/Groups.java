@@ -1,23 +1,24 @@
 package io.sluice.gatewayrocketmq;
 
-import java.util.ArrayList;
-import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
-import io.sluice.gatewayrocketmq.groups.GroupChannel;
-import java.util.HashMap;
 import io.sluice.gateway.spi.HeapCharge;
-import io.vertx.core.json.JsonArray;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
+import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.JsonBody;
+import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.sluice.gatewayrocketmq.wire.Response;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.TextHeap;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.sluice.gatewayrocketmq.wire.RequestCode;
-import io.sluice.gatewayrocketmq.wire.Response;
-import io.sluice.gatewayrocketmq.wire.ResponseCode;
-import io.sluice.protocol.TextHeap;
+
 /**
  * Serves the requests of one connection about members and locks, and knows its subscriptions. Methods throw
  * {@link Declined}. <em>Confined to:</em> the connection's event loop.
@@ -53,7 +54,8 @@ final class Groups {
         if (use != null) {
             return use;
         } else if (!topics.permissions().mayConsumeIn(topics.home)) {
-            throw Declined.of(ErrorCode.FORBIDDEN, "the key needs a permission to consume in queue group " + topics.home);
+            throw Declined.of(
+                    ErrorCode.FORBIDDEN, "the key needs a permission to consume in queue group " + topics.home);
         }
         Topics.valid("consumer group's name", group);
         if (uses.size() >= MAX_GROUPS) {
@@ -65,9 +67,12 @@ final class Groups {
         if (refusal != null) {
             throw Declined.unavailable(refusal);
         }
-        GroupChannel channel = new GroupChannel(link.loop.node.coordinators(), link.loop.services,
+        GroupChannel channel = new GroupChannel(
+                link.loop.node.coordinators(),
+                link.loop.services,
                 new GroupChannel.Address(topics.tenantId(), topics.home, group, link.wire.remoteHost()),
-                () -> link.tell(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group), Response.NO_BODY));
+                () -> link.tell(
+                        RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group), Response.NO_BODY));
         use = new Use(channel, new HashMap<>(2), link.core.heap().part(GROUP_HEAP_BYTES));
         uses.put(group, use);
         return use;
@@ -96,7 +101,8 @@ final class Groups {
                     MessageFilter filter = MessageFilter.of(subscription);
                     remember(group, topic, filter);
                     if (!filter.selector().isAll()) {
-                        sql.add(new GroupChannel.SqlFilter(topic, filter.version(), filter.selector().text()));
+                        sql.add(new GroupChannel.SqlFilter(
+                                topic, filter.version(), filter.selector().text()));
                     }
                 } catch (Declined invalid) {
                     // The client's other subscriptions go on.
@@ -119,7 +125,8 @@ final class Groups {
     }
 
     /** Returns the latest filter that this connection knows, unless that is older than the version. */
-    @Nullable MessageFilter filter(String group, String topic, long version) {
+    @Nullable
+    MessageFilter filter(String group, String topic, long version) {
         Use use = uses.get(group);
         MessageFilter known = use == null ? null : use.filters.get(topic);
         return known != null && known.version() >= version ? known : null;
@@ -127,24 +134,36 @@ final class Groups {
 
     Future<Response> unregister(String group, String client) {
         Future<Void> left = channel(group).unregister(Topics.valid("client id", client));
-        return link.loop.within(WAIT_MS, left.andThen(done -> forgetIfIdle(group)).map(Response.OK));
+        return link.loop.within(
+                WAIT_MS, left.andThen(done -> forgetIfIdle(group)).map(Response.OK));
     }
 
     /** A consumer keeps its partitions after an error, but drops them if a list lacks it. */
     Future<Response> members(String group) {
-        return link.loop.within(WAIT_MS, channel(group).members(WAIT_MS)).map(members -> members.isEmpty()
-                ? Response.of(ResponseCode.SYSTEM_ERROR, "the consumer group has no members: send a heartbeat first")
-                : Response.of(JsonObject.of("consumerIdList", new JsonArray(members))));
+        return link.loop
+                .within(WAIT_MS, channel(group).members(WAIT_MS))
+                .map(members -> members.isEmpty()
+                        ? Response.of(
+                                ResponseCode.SYSTEM_ERROR, "the consumer group has no members: send a heartbeat first")
+                        : Response.of(JsonObject.of("consumerIdList", new JsonArray(members))));
     }
 
     Future<Response> lock(JsonBody body) {
         Map<String, JsonObject> wanted = partitions(body);
-        Future<List<String>> granted = channel(body.text("consumerGroup")).lock(Topics.valid("client id", body.text("clientId")), List.copyOf(wanted.keySet()), LOCK_WAIT_MS);
-        return link.loop.within(LOCK_WAIT_MS, granted).map(names -> Response.of(JsonObject.of("lockOKMQSet", new JsonArray(names.stream().map(wanted::get).toList()))));
+        Future<List<String>> granted = channel(body.text("consumerGroup"))
+                .lock(Topics.valid("client id", body.text("clientId")), List.copyOf(wanted.keySet()), LOCK_WAIT_MS);
+        return link.loop
+                .within(LOCK_WAIT_MS, granted)
+                .map(names -> Response.of(JsonObject.of(
+                        "lockOKMQSet",
+                        new JsonArray(names.stream().map(wanted::get).toList()))));
     }
 
     Future<Response> unlock(JsonBody body) {
-        Future<Void> done = channel(body.text("consumerGroup")).unlock(Topics.valid("client id", body.text("clientId")), List.copyOf(partitions(body).keySet()));
+        Future<Void> done = channel(body.text("consumerGroup"))
+                .unlock(
+                        Topics.valid("client id", body.text("clientId")),
+                        List.copyOf(partitions(body).keySet()));
         return link.loop.within(LOCK_WAIT_MS, done.map(Response.OK));
     }
 
@@ -160,7 +179,9 @@ final class Groups {
                 Topic topic = topics.find(name);
                 int count = topic != null ? topic.partitions() : name.equals(ownRetries) ? 1 : 0;
                 if (partition >= 0 && partition < count) {
-                    found.put(queue + ":" + partition, JsonObject.of("brokerName", Topics.BROKER, "queueId", partition, "topic", name));
+                    found.put(
+                            queue + ":" + partition,
+                            JsonObject.of("brokerName", Topics.BROKER, "queueId", partition, "topic", name));
                 }
             }
         }

@@ -1,16 +1,17 @@
 package io.sluice.gatewayrocketmq;
 
-import java.nio.ByteBuffer;
-import java.util.stream.Collectors;
 import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.JsonBody;
 import io.sluice.gatewayrocketmq.wire.MessageProperties;
-import io.sluice.protocol.MessageReader;
-import java.util.regex.Pattern;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.Selector;
-import java.util.Set;
 import io.sluice.protocol.TextHeap;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /**
  * The filter of a subscription. Immutable.
  *
@@ -27,7 +28,8 @@ record MessageFilter(Set<String> tags, Selector selector, long version) {
 
     /** Reads a {@code SubscriptionData}, or throws {@link Declined}. */
     static MessageFilter of(JsonBody subscription) {
-        return of(subscription.text("expressionType"), subscription.text("subString"), subscription.number("subVersion"));
+        return of(
+                subscription.text("expressionType"), subscription.text("subString"), subscription.number("subVersion"));
     }
 
     /** @throws Declined if the expression is not valid */
@@ -35,7 +37,12 @@ record MessageFilter(Set<String> tags, Selector selector, long version) {
         if (expression.length() > MAX_EXPRESSION_CHARS) {
             throw invalid("it has more than " + MAX_EXPRESSION_CHARS + " characters: shorten it");
         } else if (type.isEmpty() || type.equals("TAG")) {
-            Set<String> tags = expression.equals("*") ? Set.of() : OR.splitAsStream(expression).map(String::trim).filter(tag -> !tag.isEmpty()).collect(Collectors.toSet());
+            Set<String> tags = expression.equals("*")
+                    ? Set.of()
+                    : OR.splitAsStream(expression)
+                            .map(String::trim)
+                            .filter(tag -> !tag.isEmpty())
+                            .collect(Collectors.toSet());
             return new MessageFilter(tags, Selector.ALL, version);
         } else if (!type.equals(SQL)) {
             throw invalid("its type is unknown: use TAG or SQL92");
@@ -56,7 +63,8 @@ record MessageFilter(Set<String> tags, Selector selector, long version) {
     }
 
     boolean acceptsTagOf(ByteBuffer messages, int at) {
-        return tags.isEmpty() || tags.contains(MessageReader.headers(messages, at).getOrDefault(MessageProperties.TAGS, ""));
+        return tags.isEmpty()
+                || tags.contains(MessageReader.headers(messages, at).getOrDefault(MessageProperties.TAGS, ""));
     }
 
     long heapBytes() {

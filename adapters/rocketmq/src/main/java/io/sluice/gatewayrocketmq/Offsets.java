@@ -1,18 +1,18 @@
 package io.sluice.gatewayrocketmq;
 
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
-import io.sluice.gatewayrocketmq.groups.GroupChannel;
-import java.util.List;
-import java.util.Map;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
-import io.sluice.gateway.spi.StreamReader;
-import io.sluice.gateway.spi.StreamReader.Place;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.ErrorCode;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Serves the requests about offsets of one connection. Clients count from 0, and streams from 1. Methods throw
@@ -25,7 +25,9 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
     /** Serves UPDATE_CONSUMER_OFFSET. */
     Future<Response> update(Command request) {
         GroupChannel channel = commit(request, 0);
-        return request.isOneWay() ? Future.succeededFuture(Response.OK) : link.loop.within(QUERY_WAIT_MS, channel.flush().map(Response.OK));
+        return request.isOneWay()
+                ? Future.succeededFuture(Response.OK)
+                : link.loop.within(QUERY_WAIT_MS, channel.flush().map(Response.OK));
     }
 
     /** Passes the request's {@code commitOffset} to its consumer group, unless the topic does not exist. */
@@ -38,7 +40,17 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         long offset = request.number("commitOffset");
         if (topic != null && offset >= 0) {
             String queue = topic.address(partition).queue();
-            channel.commit(new CommittedOffset(queue, partition, topic.id(), offset, -1, link.loop.node.nowMs().getAsLong(), 0, ""), delayMs);
+            channel.commit(
+                    new CommittedOffset(
+                            queue,
+                            partition,
+                            topic.id(),
+                            offset,
+                            -1,
+                            link.loop.node.nowMs().getAsLong(),
+                            0,
+                            ""),
+                    delayMs);
         }
         return channel;
     }
@@ -54,16 +66,21 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         topics.requireConsume(name);
         Response none = Response.of(ResponseCode.QUERY_NOT_FOUND, "the consumer group has no offset in this queue");
         Response zero = beginsAtZero ? Response.of("offset", 0) : none;
-        Future<Response> response = groups.channel(request.text("consumerGroup")).offset(Topics.queueOf(name), partition, QUERY_WAIT_MS).compose(stored -> {
-            // This node may not have heard of the topic yet.
-            Topic topic = topics.find(name);
-            if (stored.isPresent() && (topic == null || topic.id() == stored.get().topicId())) {
-                return Future.succeededFuture(Response.of("offset", stored.get().offset()));
-            }
-            return topic == null || !beginsAtZero
-                    ? Future.succeededFuture(zero)
-                    : find(topic, partition, StreamReader.NO_TIME).map(place -> place.firstOffset() <= 1 ? zero : none);
-        });
+        Future<Response> response = groups.channel(request.text("consumerGroup"))
+                .offset(Topics.queueOf(name), partition, QUERY_WAIT_MS)
+                .compose(stored -> {
+                    // This node may not have heard of the topic yet.
+                    Topic topic = topics.find(name);
+                    if (stored.isPresent()
+                            && (topic == null || topic.id() == stored.get().topicId())) {
+                        return Future.succeededFuture(
+                                Response.of("offset", stored.get().offset()));
+                    }
+                    return topic == null || !beginsAtZero
+                            ? Future.succeededFuture(zero)
+                            : find(topic, partition, StreamReader.NO_TIME)
+                                    .map(place -> place.firstOffset() <= 1 ? zero : none);
+                });
         return link.loop.within(QUERY_WAIT_MS, response);
     }
 
@@ -90,7 +107,10 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
     }
 
     private Future<Place> find(Topic topic, int partition, long timeMs) {
-        return link.core.streams().find(List.of(new StreamReader.Search(topic.address(partition), timeMs))).map(places -> reached(places.get(0)));
+        return link.core
+                .streams()
+                .find(List.of(new StreamReader.Search(topic.address(partition), timeMs)))
+                .map(places -> reached(places.get(0)));
     }
 
     /** Returns the place if its stream has responded. */
@@ -98,7 +118,8 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
         return switch (place.status()) {
             case OK, OUT_OF_RANGE -> place;
             case NOT_FOUND -> throw Declined.of(ErrorCode.NOT_FOUND, "the topic was deleted: create it again");
-            case FORBIDDEN -> throw Declined.of(ErrorCode.FORBIDDEN, "the key needs the permission to consume the topic");
+            case FORBIDDEN ->
+                throw Declined.of(ErrorCode.FORBIDDEN, "the key needs the permission to consume the topic");
             case UNAVAILABLE -> throw Declined.unavailable("the queue's shard has no leader: try again");
         };
     }

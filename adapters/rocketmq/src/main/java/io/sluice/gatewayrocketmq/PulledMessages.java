@@ -1,24 +1,24 @@
 package io.sluice.gatewayrocketmq;
 
-import java.util.ArrayList;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.nio.ByteBuffer;
-import java.util.List;
-import io.sluice.gatewayrocketmq.wire.MessageCodec;
-import io.sluice.protocol.MessageFormat;
-import org.jspecify.annotations.Nullable;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.Peer;
+import io.sluice.gateway.spi.StreamReader;
+import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.session.PlainBodies;
-import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gatewayrocketmq.wire.MessageCodec;
+import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
-import io.sluice.protocol.SelectorEvaluator;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
-import io.sluice.gateway.spi.StreamReader;
-import io.netty.buffer.Unpooled;
-import io.sluice.gateway.spi.StreamReader.From;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.SelectorEvaluator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Filters the messages of one read, and passes those that match to a consumer. Whoever gets it from a poll must end its
@@ -65,7 +65,9 @@ final class PulledMessages implements StreamReader.Sink {
     @Override
     public int take(From stream, long offset, long publishedMs, ByteBuffer messages) {
         int count = 0;
-        for (int at = 0; at < messages.limit() && found.size() < wanted.maxCount && steps < MAX_FILTER_STEPS; at += MessageFormat.sizeBytes(messages, at)) {
+        for (int at = 0;
+                at < messages.limit() && found.size() < wanted.maxCount && steps < MAX_FILTER_STEPS;
+                at += MessageFormat.sizeBytes(messages, at)) {
             if (matches(messages, at, publishedMs)) {
                 if (!room.covers(PlainBodies.grownBytes(messages, at))) {
                     break;
@@ -113,7 +115,9 @@ final class PulledMessages implements StreamReader.Sink {
     public void end() {
         MessageCodec encoder = codec;
         if (encoder != null && !found.isEmpty()) {
-            ByteBuf out = Unpooled.buffer(found.stream().mapToInt(each -> each.message.body().length + 256).sum());
+            ByteBuf out = Unpooled.buffer(found.stream()
+                    .mapToInt(each -> each.message.body().length + 256)
+                    .sum());
             found.forEach(each -> encoder.write(each.message, each.place, out));
             encoded = ByteBufUtil.getBytes(out);
             found.clear();

@@ -1,19 +1,19 @@
 package io.sluice.gatewayrocketmq;
 
-import io.sluice.gatewayrocketmq.wire.Command;
-import io.sluice.gatewayrocketmq.wire.Declined;
-import io.vertx.core.Future;
-import io.sluice.gatewayrocketmq.groups.GroupChannel;
-import java.util.Map;
-import io.sluice.gatewayrocketmq.wire.MessageCodec;
-import java.util.Objects;
-import io.sluice.gateway.spi.session.Reservation;
-import io.sluice.gatewayrocketmq.wire.Response;
-import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.gateway.spi.StreamReader;
-import java.util.function.Supplier;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.StreamReader.Place;
+import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
+import io.sluice.gatewayrocketmq.wire.Command;
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.gatewayrocketmq.wire.MessageCodec;
+import io.sluice.gatewayrocketmq.wire.Response;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Serves the pulls of one connection. Each reads one partition. <em>Confined to:</em> the connection's event loop. */
 record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, MessageCodec codec) {
@@ -80,7 +80,9 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
         return groups.channel(group).filter(topic, version, Groups.WAIT_MS).map(expression -> {
             MessageFilter filter = MessageFilter.of(
                     MessageFilter.SQL,
-                    expression.orElseThrow(() -> new Declined(ResponseCode.SUBSCRIPTION_NOT_LATEST, "the subscription's filter is not known: pull again after the next heartbeat")),
+                    expression.orElseThrow(() -> new Declined(
+                            ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                            "the subscription's filter is not known: pull again after the next heartbeat")),
                     version);
             if (groups.filter(group, topic, version) == null) {
                 groups.remember(group, topic, filter);
@@ -98,19 +100,28 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
         Topic topic = topics.get(pull.topic);
         From from = topic.from(pull.partition, offset, pull.maxBytes, scanCount);
         PulledMessages.Wanted wanted = new PulledMessages.Wanted(topic, pull.partition, pull.maxCount);
-        return link.core.streams().pollConcurrently(from, waitMs, () -> new PulledMessages(link.wire, wanted, filter.get(), codec)).compose(polled -> {
-            PulledMessages read = (PulledMessages) polled.filled();
-            Place place = polled.places().get(0);
-            if (read != null && read.encoded.length > 0) {
-                return Future.succeededFuture(new Response(ResponseCode.SUCCESS, "FOUND", fields(place, read.nextOffset), read.encoded, read.room));
-            } else if (read == null) {
-                return Future.succeededFuture(empty(pull, Offsets.reached(place), offset));
-            }
-            read.drop();
-            return read.nextOffset < place.stableOffset() - 1 && scanCount < MAX_SCAN_COUNT
-                    ? read(pull, filter, read.nextOffset, Math.min(8 * scanCount, MAX_SCAN_COUNT))
-                    : Future.succeededFuture(response(ResponseCode.PULL_RETRY_IMMEDIATELY, place, read.nextOffset));
-        });
+        return link.core
+                .streams()
+                .pollConcurrently(from, waitMs, () -> new PulledMessages(link.wire, wanted, filter.get(), codec))
+                .compose(polled -> {
+                    PulledMessages read = (PulledMessages) polled.filled();
+                    Place place = polled.places().get(0);
+                    if (read != null && read.encoded.length > 0) {
+                        return Future.succeededFuture(new Response(
+                                ResponseCode.SUCCESS,
+                                "FOUND",
+                                fields(place, read.nextOffset),
+                                read.encoded,
+                                read.room));
+                    } else if (read == null) {
+                        return Future.succeededFuture(empty(pull, Offsets.reached(place), offset));
+                    }
+                    read.drop();
+                    return read.nextOffset < place.stableOffset() - 1 && scanCount < MAX_SCAN_COUNT
+                            ? read(pull, filter, read.nextOffset, Math.min(8 * scanCount, MAX_SCAN_COUNT))
+                            : Future.succeededFuture(
+                                    response(ResponseCode.PULL_RETRY_IMMEDIATELY, place, read.nextOffset));
+                });
     }
 
     /** Clients commit the offset of PULL_OFFSET_MOVED, so only a certain OUT_OF_RANGE leads to it. */
@@ -121,7 +132,8 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
         }
         // Compaction and Kafka's transactions leave gaps.
         long next = Math.max(offset, Math.min(place.offset(), place.stableOffset()) - 1);
-        return response(next > pull.offset ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.PULL_NOT_FOUND, place, next);
+        return response(
+                next > pull.offset ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.PULL_NOT_FOUND, place, next);
     }
 
     private Future<Response> awaitRetryTopic(Pull pull, Supplier<MessageFilter> filter, int waitMs) {

@@ -1,9 +1,10 @@
 package io.sluice.gatewayrocketmq;
 
-import java.util.Base64;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.tenantmanager.api.Credential;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+
 /** Reads the credential that each request carries in its fields. Stateless. */
 final class RequestSignature {
     private static final String ACCESS_KEY = "AccessKey";
@@ -25,6 +26,7 @@ final class RequestSignature {
         } catch (IllegalArgumentException notBase64) {
             signature = new byte[0];
         }
-        return new Credential.Hmac(accessKeyId(request), values.toString().getBytes(StandardCharsets.UTF_8), request.body(), signature);
+        return new Credential.Hmac(
+                accessKeyId(request), values.toString().getBytes(StandardCharsets.UTF_8), request.body(), signature);
     }
 }

@@ -1,23 +1,24 @@
 package io.sluice.gatewayrocketmq;
 
-import io.vertx.core.AsyncResult;
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
-import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gatewayrocketmq.wire.JsonBody;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
-import org.jspecify.annotations.Nullable;
-import io.vertx.core.Promise;
-import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.gatewayrocketmq.wire.SendRequest;
+import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Passes the requests of one client that has logged in to their handlers, and responds with the outcomes. Handlers
  * throw {@link Declined}, or fail their futures with it or with a {@link Refusal}.
@@ -68,13 +69,17 @@ final class Requests {
     }
 
     private static boolean isSend(Command request) {
-        return request.code() == RequestCode.SEND_MESSAGE || request.code() == RequestCode.SEND_MESSAGE_V2 || request.code() == RequestCode.SEND_BATCH_MESSAGE;
+        return request.code() == RequestCode.SEND_MESSAGE
+                || request.code() == RequestCode.SEND_MESSAGE_V2
+                || request.code() == RequestCode.SEND_BATCH_MESSAGE;
     }
 
     /** @param isSigned whether the key of the login has signed it */
     void serve(Command request, boolean isSigned) {
         Command head = request.head();
-        boolean stores = isSend(head) || head.code() == RequestCode.END_TRANSACTION || head.code() == RequestCode.CONSUMER_SEND_MSG_BACK;
+        boolean stores = isSend(head)
+                || head.code() == RequestCode.END_TRANSACTION
+                || head.code() == RequestCode.CONSUMER_SEND_MSG_BACK;
         long bytes = REQUEST_HEAP_BYTES + (isSend(head) ? 0 : (long) PARSED_GROWTH * request.body().length);
         Future<Response> response = Future.succeededFuture().compose(begun -> {
             admit(isSigned, bytes);
@@ -101,9 +106,13 @@ final class Requests {
 
     private void admit(boolean isSigned, long bytes) {
         if (!isSigned) {
-            throw Declined.of(ErrorCode.FORBIDDEN, "the signature is wrong, or is not of the key that opened the connection: give each key its own instanceName");
+            throw Declined.of(
+                    ErrorCode.FORBIDDEN,
+                    "the signature is wrong, or is not of the key that opened the connection: give each key its own instanceName");
         } else if (openCount >= MAX_OPEN_REQUESTS) {
-            throw Declined.of(ErrorCode.THROTTLED, "the connection has " + MAX_OPEN_REQUESTS + " open requests: wait for responses");
+            throw Declined.of(
+                    ErrorCode.THROTTLED,
+                    "the connection has " + MAX_OPEN_REQUESTS + " open requests: wait for responses");
         }
         String refusal = openCount < FREE_REQUESTS ? null : link.core.heap().refusal(bytes);
         if (refusal != null) {
@@ -113,13 +122,17 @@ final class Requests {
 
     private Future<Response> handle(Command request) {
         return switch (request.code()) {
-            case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE -> sends.send(new SendRequest(request));
+            case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE ->
+                sends.send(new SendRequest(request));
             case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE -> pulls.pull(request);
             case RequestCode.UPDATE_CONSUMER_OFFSET -> offsets.update(request);
             case RequestCode.CONSUMER_SEND_MSG_BACK -> sendBacks.sendBack(request);
             case RequestCode.END_TRANSACTION -> transactions.end(request);
             case RequestCode.RECALL_MESSAGE -> sends.recall(request);
-            case RequestCode.GET_MIN_OFFSET, RequestCode.GET_MAX_OFFSET, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, RequestCode.GET_EARLIEST_MSG_STORETIME -> offsets.search(request);
+            case RequestCode.GET_MIN_OFFSET,
+                    RequestCode.GET_MAX_OFFSET,
+                    RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
+                    RequestCode.GET_EARLIEST_MSG_STORETIME -> offsets.search(request);
             default -> handleOperation(request);
         };
     }
@@ -129,7 +142,8 @@ final class Requests {
         // A consumer that is refused these requests loses its partitions. So the connection is only slowed down.
         if (link.loop.node.admin().admitList(link.gateway.caller()) instanceof Verdict.Refused over) {
             link.input.pause(true);
-            link.gateway.after(Math.max(1, Math.min(over.retryAfterMs(), Groups.LOCK_WAIT_MS)), () -> link.input.pause(false));
+            link.gateway.after(
+                    Math.max(1, Math.min(over.retryAfterMs(), Groups.LOCK_WAIT_MS)), () -> link.input.pause(false));
         }
         return switch (request.code()) {
             case RequestCode.GET_ROUTEINFO_BY_TOPIC -> topics.route(request.text("topic"));
@@ -139,20 +153,30 @@ final class Requests {
             case RequestCode.QUERY_CONSUMER_OFFSET -> offsets.query(request);
             case RequestCode.LOCK_BATCH_MQ -> groups.lock(request.json());
             case RequestCode.UNLOCK_BATCH_MQ -> groups.unlock(request.json());
-            case RequestCode.CHECK_CLIENT_CONFIG -> Future.succeededFuture(MessageFilter.of(request.json().object("subscriptionData"))).map(Response.OK);
-            default -> throw new Declined(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "Sluice does not serve request " + request.code() + ": use its admin API for administration and message queries, and neither POP nor replies");
+            case RequestCode.CHECK_CLIENT_CONFIG ->
+                Future.succeededFuture(MessageFilter.of(request.json().object("subscriptionData")))
+                        .map(Response.OK);
+            default ->
+                throw new Declined(
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        "Sluice does not serve request " + request.code()
+                                + ": use its admin API for administration and message queries, and neither POP nor replies");
         };
     }
 
     private Future<Response> heartbeat(JsonBody body) {
-        transactions.heartbeat(body.objects("producerDataSet").stream().map(each -> each.text("groupName")).toList());
+        transactions.heartbeat(body.objects("producerDataSet").stream()
+                .map(each -> each.text("groupName"))
+                .toList());
         return groups.heartbeat(body);
     }
 
     private Future<Response> unregister(Command request) {
         transactions.unregister(request.text("producerGroup", ""));
         String group = request.text("consumerGroup", "");
-        return group.isEmpty() ? Future.succeededFuture(Response.OK) : groups.unregister(group, request.text("clientID"));
+        return group.isEmpty()
+                ? Future.succeededFuture(Response.OK)
+                : groups.unregister(group, request.text("clientID"));
     }
 
     private void respond(Command request, AsyncResult<Response> outcome) {
@@ -164,9 +188,14 @@ final class Requests {
         if (link.gateway.hasEnded()) {
             return;
         }
-        boolean passes = declined.code == ResponseCode.SYSTEM_BUSY || declined.code == ResponseCode.SERVICE_NOT_AVAILABLE || declined.code == ResponseCode.SUBSCRIPTION_NOT_LATEST;
+        boolean passes = declined.code == ResponseCode.SYSTEM_BUSY
+                || declined.code == ResponseCode.SERVICE_NOT_AVAILABLE
+                || declined.code == ResponseCode.SUBSCRIPTION_NOT_LATEST;
         // Clients show their application only the refusals of sends.
-        if (request.isOneWay() || request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC || request.code() == RequestCode.CONSUMER_SEND_MSG_BACK || (!passes && !isSend(request))) {
+        if (request.isOneWay()
+                || request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC
+                || request.code() == RequestCode.CONSUMER_SEND_MSG_BACK
+                || (!passes && !isSend(request))) {
             link.report(declined.remark);
         }
         if (request.code() == RequestCode.QUERY_CONSUMER_OFFSET) {

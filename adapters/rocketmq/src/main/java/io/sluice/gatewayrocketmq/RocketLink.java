@@ -1,27 +1,27 @@
 package io.sluice.gatewayrocketmq;
 
-import io.sluice.gateway.spi.Backlog;
 import io.netty.buffer.ByteBuf;
+import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.gateway.spi.Login;
+import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gatewayrocketmq.groups.GroupChannel;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.CommandCodec;
 import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.ErrorCode;
-import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.FormatVersion;
-import io.vertx.core.Future;
-import io.sluice.gatewayrocketmq.groups.GroupChannel;
-import io.sluice.tenantmanager.api.KnownKey;
-import io.sluice.gateway.spi.LinkTraits;
-import io.sluice.gateway.spi.Login;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
-import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.WiredClient;
-import io.sluice.gateway.spi.LinkTraits.Trait;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.FormatVersion;
+import io.sluice.tenantmanager.api.KnownKey;
+import io.vertx.core.Future;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection of a RocketMQ client. It finds the frames, logs the client in by its first request, passes requests
@@ -33,7 +33,8 @@ final class RocketLink extends WiredClient {
     /** How long the messages of a client that has left may wait for a rate. */
     private static final int MAX_DRAIN_MS = 30_000;
 
-    private static final LinkTraits TRAITS = LinkTraits.of(RocketProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY).withHeap(2_000, 0, 0);
+    private static final LinkTraits TRAITS =
+            LinkTraits.of(RocketProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY).withHeap(2_000, 0, 0);
 
     /** The first two bytes that a TLS client sends. */
     private static final int TLS_HANDSHAKE = 0x1603;
@@ -75,7 +76,9 @@ final class RocketLink extends WiredClient {
             disconnect("it speaks another protocol than Remoting; gRPC clients are not supported");
             return 0;
         } else if (requests == null) {
-            return frameBytes <= Wire.MAX_BYTES_BEFORE_LOGIN || admitsLargeLogin(bytes, (int) frameBytes) ? (int) frameBytes : 0;
+            return frameBytes <= Wire.MAX_BYTES_BEFORE_LOGIN || admitsLargeLogin(bytes, (int) frameBytes)
+                    ? (int) frameBytes
+                    : 0;
         } else if (frameBytes > (long) gateway.maxPublishBytes() + Wire.MAX_BYTES_BEFORE_LOGIN) {
             disconnect("a request is too large: send less at once, or raise gateway.maxFrameBytes");
             return 0;
@@ -98,7 +101,8 @@ final class RocketLink extends WiredClient {
         } else if (head != null) {
             expectsLargeLogin = core.expectLargeLogin(frameBytes);
             if (!expectsLargeLogin) {
-                disconnect("its first request exceeds gateway.maxFrameBytes, or the memory for clients without a login");
+                disconnect(
+                        "its first request exceeds gateway.maxFrameBytes, or the memory for clients without a login");
             }
         }
         return expectsLargeLogin;
@@ -148,7 +152,8 @@ final class RocketLink extends WiredClient {
     }
 
     private boolean isSigned(Command request) {
-        return RequestSignature.accessKeyId(request).equals(accessKeyId) && loop.node.directory().verifies(RequestSignature.of(request));
+        return RequestSignature.accessKeyId(request).equals(accessKeyId)
+                && loop.node.directory().verifies(RequestSignature.of(request));
     }
 
     private void logIn(Command request) {
@@ -224,7 +229,8 @@ final class RocketLink extends WiredClient {
         requests.stored().onComplete(done -> gateway.atEndOfTurn(this::finish));
         gateway.after(MAX_DRAIN_MS, () -> {
             if (!gateway.hasEnded()) {
-                report("a client left, and its last messages waited too long: raise the publish rate, or wait for responses");
+                report(
+                        "a client left, and its last messages waited too long: raise the publish rate, or wait for responses");
             }
             finish();
         });

@@ -1,16 +1,17 @@
 package io.sluice.gatewayrocketmq;
 
-import io.sluice.gateway.spi.session.ControlQueue;
-import io.sluice.gatewayrocketmq.wire.Declined;
-import io.vertx.core.Future;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
-import io.vertx.core.Promise;
-import io.sluice.gateway.spi.session.RefusalTexts;
-import java.util.function.Supplier;
-import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.gateway.spi.Wire;
+import io.sluice.gateway.spi.session.ControlQueue;
+import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Supplier;
+
 /** What RocketMQ's clients on one event loop share. <em>Confined to:</em> the loop. */
 final class RocketLoop implements LoopProtocol {
     final RocketNode node;
@@ -25,7 +26,11 @@ final class RocketLoop implements LoopProtocol {
         this.node = node;
         this.services = services;
         this.meters = services.meters(RocketProtocol.NAME);
-        this.control = new ControlQueue<>(services.timers(), verdict -> verdict instanceof Verdict.Refused refused && refused.code().retryable(), Topics.NOT_READY);
+        this.control = new ControlQueue<>(
+                services.timers(),
+                verdict -> verdict instanceof Verdict.Refused refused
+                        && refused.code().retryable(),
+                Topics.NOT_READY);
         this.texts = new RefusalTexts(services.timers());
     }
 
@@ -37,7 +42,10 @@ final class RocketLoop implements LoopProtocol {
     /** Leaves an event for a refusal. @param tenant empty for a client that has named no known key */
     void report(String tenant, String client, String what) {
         String text = "RocketMQ client: " + RefusalTexts.printable(what) + ".";
-        services.reportRefusal(tenant, client, texts.admits(tenant, text) ? text : "RocketMQ clients were refused for further reasons.");
+        services.reportRefusal(
+                tenant,
+                client,
+                texts.admits(tenant, text) ? text : "RocketMQ clients were refused for further reasons.");
     }
 
     long nowMs() {
@@ -46,7 +54,8 @@ final class RocketLoop implements LoopProtocol {
 
     /** Fails if the future is not complete in time. Java closes its socket when a request times out. */
     <T> Future<T> within(int waitMs, Future<T> future) {
-        return within(waitMs, future, () -> Future.failedFuture(Declined.unavailable("a shard does not respond: try again")));
+        return within(
+                waitMs, future, () -> Future.failedFuture(Declined.unavailable("a shard does not respond: try again")));
     }
 
     /** Takes another outcome if the future is not complete in time. */

@@ -1,37 +1,37 @@
 package io.sluice.gatewayrocketmq;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.util.NetUtil;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AppendLanes;
-import java.util.UUID;
-import java.util.Base64;
-import java.nio.ByteBuffer;
 import io.sluice.gatewayrocketmq.wire.Command;
-import io.sluice.protocol.Decision;
 import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.Deferral;
-import io.sluice.protocol.DeferralOutcome;
-import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.MessageProperties;
-import java.util.Objects;
 import io.sluice.gatewayrocketmq.wire.Position;
-import io.vertx.core.Promise;
-import io.sluice.protocol.QueueAddress;
-import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
 import io.sluice.gatewayrocketmq.wire.SendRequest;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
-import java.util.StringJoiner;
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.TextHeap;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.netty.util.NetUtil;
 
 /**
  * Serves the sends and recalls of one connection. A plain message is appended to its partition. A delayed or half
@@ -58,26 +58,35 @@ final class Sends {
         this.transactions = transactions;
         this.codec = codec;
         this.lanes = new AppendLanes(link.gateway, link.input::pause);
-        this.bornHost = Objects.requireNonNullElse(NetUtil.createByteArrayFromIpAddressString(link.wire.remoteHost()), new byte[Integer.BYTES]);
+        this.bornHost = Objects.requireNonNullElse(
+                NetUtil.createByteArrayFromIpAddressString(link.wire.remoteHost()), new byte[Integer.BYTES]);
     }
 
     static Declined tooLarge(int maxBytes) {
-        return Declined.illegal("the message exceeds " + maxBytes + " bytes: send less, or raise the tenant's messageBytes and gateway.maxFrameBytes");
+        return Declined.illegal("the message exceeds " + maxBytes
+                + " bytes: send less, or raise the tenant's messageBytes and gateway.maxFrameBytes");
     }
 
     Future<Response> send(SendRequest request) {
         try {
             String name = request.topic();
             topics.requirePublish(name);
-            List<RocketMessage> messages = request.messages(link.loop.bodies.plain(link, request.command().body(), request.systemFlag()), bornHost);
+            List<RocketMessage> messages = request.messages(
+                    link.loop.bodies.plain(link, request.command().body(), request.systemFlag()), bornHost);
             if (request.isBatch() && (Topics.isRetry(name) || messages.stream().anyMatch(this::waits))) {
-                throw Declined.illegal("a batch cannot have delayed, transactional or retried messages: send them singly");
+                throw Declined.illegal(
+                        "a batch cannot have delayed, transactional or retried messages: send them singly");
             }
             Target target = new Target(request.partition(), request.command().isOneWay(), request.producerGroup());
-            Future<String> chosen = Topics.isRetry(name) ? retryTarget(name, messages.get(0), request.maxRetries()) : Future.succeededFuture(name);
-            return holding(messages, chosen.compose(topics::getOrCreate)).compose(topic -> store(topic, target, messages, !topic.name().equals(name)));
+            Future<String> chosen = Topics.isRetry(name)
+                    ? retryTarget(name, messages.get(0), request.maxRetries())
+                    : Future.succeededFuture(name);
+            return holding(messages, chosen.compose(topics::getOrCreate))
+                    .compose(topic ->
+                            store(topic, target, messages, !topic.name().equals(name)));
         } catch (Declined declined) {
-            link.core.countRejected(declined.code == ResponseCode.NO_PERMISSION ? ErrorCode.FORBIDDEN : ErrorCode.BAD_FRAME, 1);
+            link.core.countRejected(
+                    declined.code == ResponseCode.NO_PERMISSION ? ErrorCode.FORBIDDEN : ErrorCode.BAD_FRAME, 1);
             throw declined;
         }
     }
@@ -90,7 +99,10 @@ final class Sends {
         if (wait.isComplete()) {
             return wait;
         }
-        long bytes = messages.stream().mapToLong(each -> each.body().length + TextHeap.sum(each.properties().values())).sum();
+        long bytes = messages.stream()
+                .mapToLong(each ->
+                        each.body().length + TextHeap.sum(each.properties().values()))
+                .sum();
         if (!link.wire.inflow().hasRoomFor(bytes)) {
             throw Declined.of(ErrorCode.THROTTLED, "too many messages wait for their topic: send the message again");
         }
@@ -99,16 +111,18 @@ final class Sends {
     }
 
     private boolean waits(RocketMessage message) {
-        return Delays.isHalf(message) || Delays.schedule(message, "", link.loop.node.nowMs().getAsLong()) != null;
+        return Delays.isHalf(message)
+                || Delays.schedule(message, "", link.loop.node.nowMs().getAsLong()) != null;
     }
 
     /** A consumer sends to its retry topic if a send-back has failed. An ordered one does so when it gives up. */
     private Future<String> retryTarget(String retryTopic, RocketMessage message, int maxRetries) {
         String group = retryTopic.substring(Topics.RETRY_PREFIX.length());
         message.properties().remove(MessageProperties.HALF_MESSAGE);
-        Future<Boolean> isDead = message.reconsumeTimes() > maxRetries || !topics.permissions().mayConsumeIn(topics.home)
-                ? Future.succeededFuture(message.reconsumeTimes() > maxRetries)
-                : groups.channel(group).hasLocks(Groups.WAIT_MS);
+        Future<Boolean> isDead =
+                message.reconsumeTimes() > maxRetries || !topics.permissions().mayConsumeIn(topics.home)
+                        ? Future.succeededFuture(message.reconsumeTimes() > maxRetries)
+                        : groups.channel(group).hasLocks(Groups.WAIT_MS);
         return isDead.map(dead -> {
             String name = dead ? Topics.DEAD_LETTER_PREFIX + group : retryTopic;
             topics.requirePublish(name);
@@ -117,7 +131,9 @@ final class Sends {
     }
 
     private Future<Response> store(Topic topic, Target target, List<RocketMessage> messages, boolean isDead) {
-        int partition = target.partition < 0 || isDead ? ThreadLocalRandom.current().nextInt(topic.partitions()) : target.partition;
+        int partition = target.partition < 0 || isDead
+                ? ThreadLocalRandom.current().nextInt(topic.partitions())
+                : target.partition;
         RocketMessage first = messages.get(0);
         Map<String, String> fields = new HashMap<>();
         fields.put("queueId", Integer.toString(partition));
@@ -140,11 +156,14 @@ final class Sends {
     /** Completes with the offset of the first message, from 0. */
     Future<Long> append(Topic topic, int partition, List<RocketMessage> messages, boolean oneWay) {
         QueueAddress address = topic.address(partition);
-        List<ByteBuffer> stored = messages.stream().map(each -> checked(StoredForm.write(each), messages.size())).toList();
+        List<ByteBuffer> stored = messages.stream()
+                .map(each -> checked(StoredForm.write(each), messages.size()))
+                .toList();
         long bytes = stored.stream().mapToLong(ByteBuffer::remaining).sum();
         if (bytes > link.gateway.maxPublishBytes()) {
             link.core.countRejected(ErrorCode.TOO_LARGE, stored.size());
-            throw Declined.illegal("the batch exceeds " + link.gateway.maxPublishBytes() + " bytes: send smaller batches");
+            throw Declined.illegal(
+                    "the batch exceeds " + link.gateway.maxPublishBytes() + " bytes: send smaller batches");
         }
         ByteBuffer all = stored.get(0);
         if (stored.size() > 1) {
@@ -168,7 +187,8 @@ final class Sends {
      * END_TRANSACTION of Java 4 names no topic. It returns the position and the offset of this response, so these are
      * the message's id and the topic's id.
      */
-    private Future<Void> defer(Topic topic, int partition, RocketMessage message, String producerGroup, Map<String, String> fields) {
+    private Future<Void> defer(
+            Topic topic, int partition, RocketMessage message, String producerGroup, Map<String, String> fields) {
         long number = newId();
         String id = Transactions.idOf(number);
         long nowMs = link.loop.node.nowMs().getAsLong();
@@ -216,7 +236,8 @@ final class Sends {
         link.gateway.publisher.publishOrRefuse(queue, message.duplicate(), refusal -> {
             if (refusal == null || refusal.code == ErrorCode.ALREADY_EXISTS) {
                 stored.complete();
-            } else if (link.loop.nowMs() - sinceMs < patienceMs(refusal) && link.wire.inflow().hasRoomFor(message.remaining())) {
+            } else if (link.loop.nowMs() - sinceMs < patienceMs(refusal)
+                    && link.wire.inflow().hasRoomFor(message.remaining())) {
                 link.wire.inflow().hold(message.remaining());
                 link.gateway.after(RETRY_MS, () -> {
                     link.wire.inflow().hold(-message.remaining());
@@ -245,7 +266,8 @@ final class Sends {
         topics.requirePublish(name);
         List<String> words;
         try {
-            words = List.of(new String(Base64.getUrlDecoder().decode(request.text("recallHandle")), UTF_8).split(" ", -1));
+            words = List.of(
+                    new String(Base64.getUrlDecoder().decode(request.text("recallHandle")), UTF_8).split(" ", -1));
         } catch (IllegalArgumentException notBase64) {
             words = List.of();
         }
@@ -255,10 +277,15 @@ final class Sends {
         String key = words.get(words.size() - 2);
         String id = words.get(words.size() - 1);
         String queue = topics.get(name).address().toString();
-        Future<DeferralOutcome> outcome = link.gateway.requests.ask(session -> session.decide(queue, id, Decision.CANCEL));
-        return link.loop.within(Groups.WAIT_MS, outcome).map(decided -> decided == DeferralOutcome.CANCELLED
-                ? Response.of(Map.of("msgId", key))
-                : Response.of(ResponseCode.ILLEGAL_OPERATION, "the message was due already, or the handle is of another topic"));
+        Future<DeferralOutcome> outcome =
+                link.gateway.requests.ask(session -> session.decide(queue, id, Decision.CANCEL));
+        return link.loop
+                .within(Groups.WAIT_MS, outcome)
+                .map(decided -> decided == DeferralOutcome.CANCELLED
+                        ? Response.of(Map.of("msgId", key))
+                        : Response.of(
+                                ResponseCode.ILLEGAL_OPERATION,
+                                "the message was due already, or the handle is of another topic"));
     }
 
     void clientLeft() {

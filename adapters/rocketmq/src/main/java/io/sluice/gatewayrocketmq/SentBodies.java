@@ -1,12 +1,12 @@
 package io.sluice.gatewayrocketmq;
 
-import java.nio.ByteBuffer;
-import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.ErrorCode;
 import io.sluice.gateway.spi.session.Inflation;
+import io.sluice.gateway.spi.session.Inflation.Codec;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.ScratchBytes;
-import io.sluice.gateway.spi.session.Inflation.Codec;
+import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.protocol.ErrorCode;
+import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 
 /** Decompresses the bodies that producers send. <em>Confined to:</em> one event loop. */
@@ -39,7 +39,8 @@ final class SentBodies {
             inflation.inflate(codec, ByteBuffer.wrap(body), scratch);
             return scratch.copy().array();
         } catch (DataFormatException e) {
-            throw Declined.illegal("the body cannot be decompressed (" + e.getMessage() + "): check the client's library");
+            throw Declined.illegal(
+                    "the body cannot be decompressed (" + e.getMessage() + "): check the client's library");
         } catch (LinkageError e) {
             throw Declined.illegal("this node cannot load the library of zstd: use another compression");
         } finally {

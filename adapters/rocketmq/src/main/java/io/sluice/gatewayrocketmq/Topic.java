@@ -1,14 +1,14 @@
 package io.sluice.gatewayrocketmq;
 
+import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.tenantmanager.api.GroupView;
-import java.util.Objects;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.tenantmanager.api.TenantView;
-import io.sluice.gateway.spi.StreamReader.From;
+import java.util.Objects;
 
 /** A stream as a topic, at one moment. RocketMQ calls a partition a queue. Immutable. */
 record Topic(String name, TenantView tenant, String home, String queue, QueueView first) {
@@ -27,15 +27,17 @@ record Topic(String name, TenantView tenant, String home, String queue, QueueVie
     }
 
     /** Returns the partition, or throws {@link Declined} if the topic lacks it. */
-int existing(int partition) {
+    int existing(int partition) {
         if (partition < 0 || partition >= partitions()) {
-            throw new Declined(ResponseCode.SYSTEM_ERROR, "topic " + name + " has the queues 0 to " + (partitions() - 1) + ": choose one of them");
+            throw new Declined(
+                    ResponseCode.SYSTEM_ERROR,
+                    "topic " + name + " has the queues 0 to " + (partitions() - 1) + ": choose one of them");
         }
         return partition;
-}
+    }
 
-QueueAddress address(int partition) {
-return new QueueAddress(Partitions.address(home, existing(partition)), queue);
+    QueueAddress address(int partition) {
+        return new QueueAddress(Partitions.address(home, existing(partition)), queue);
     }
 
     /** @param offset from 0, whereas a stream counts from 1 */

@@ -2,27 +2,28 @@ package io.sluice.gatewayrocketmq;
 
 import io.netty.buffer.ByteBufUtil;
 import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.gatewayrocketmq.wire.Response;
+import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
 import io.sluice.protocol.GroupForm;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.QueueAddress;
+import io.sluice.protocol.QueueOption;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.Permissions;
+import io.sluice.tenantmanager.api.Principal;
+import io.sluice.tenantmanager.api.QueueAdmin;
+import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
-import io.sluice.protocol.MappedNames;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.sluice.tenantmanager.api.Permissions;
-import io.sluice.tenantmanager.api.Principal;
-import io.sluice.protocol.QueueAddress;
-import io.sluice.tenantmanager.api.QueueAdmin;
-import io.sluice.protocol.QueueOption;
-import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.gatewayrocketmq.wire.Response;
-import io.sluice.gatewayrocketmq.wire.ResponseCode;
-import io.sluice.tenantmanager.api.TenantView;
 import java.util.concurrent.TimeUnit;
-import io.sluice.tenantmanager.api.Verdict;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds and creates the topics of one client, and serves its route requests. They are the streams in the queue group of
  * its key. Methods throw {@link Declined}. <em>Confined to:</em> the connection's event loop.
@@ -31,7 +32,8 @@ final class Topics {
     static final String BROKER = "sluice";
     static final String RETRY_PREFIX = "%RETRY%";
     static final String DEAD_LETTER_PREFIX = "%DLQ%";
-    static final Verdict NOT_READY = new Verdict.Refused(ErrorCode.UNAVAILABLE, "", "the topic is still being created: try again", 0);
+    static final Verdict NOT_READY =
+            new Verdict.Refused(ErrorCode.UNAVAILABLE, "", "the topic is still being created: try again", 0);
 
     /** What the option {@code alias} holds. */
     private static final int MAX_NAME_BYTES = 255;
@@ -69,8 +71,12 @@ final class Topics {
 
     /** Returns the name if it can be that of a topic, a group or a client. */
     static String valid(String what, String name) {
-        if (name.isEmpty() || ByteBufUtil.utf8Bytes(name) > MAX_NAME_BYTES || name.chars().anyMatch(Character::isISOControl)) {
-            throw new Declined(ResponseCode.SYSTEM_ERROR, "the " + what + " is not valid: use 1 to " + MAX_NAME_BYTES + " bytes without control characters");
+        if (name.isEmpty()
+                || ByteBufUtil.utf8Bytes(name) > MAX_NAME_BYTES
+                || name.chars().anyMatch(Character::isISOControl)) {
+            throw new Declined(
+                    ResponseCode.SYSTEM_ERROR,
+                    "the " + what + " is not valid: use 1 to " + MAX_NAME_BYTES + " bytes without control characters");
         }
         return name;
     }
@@ -106,24 +112,35 @@ final class Topics {
     /** Requires any permission for the topic. */
     void requireAny(String topic) {
         String queue = queueOf(topic);
-        require(permissions().mayPublish(home, queue) || permissions().mayManage(home, queue) || permissions().mayConsume(home, queue), "publish or consume", topic);
+        require(
+                permissions().mayPublish(home, queue)
+                        || permissions().mayManage(home, queue)
+                        || permissions().mayConsume(home, queue),
+                "publish or consume",
+                topic);
     }
 
     private void require(boolean permitted, String verb, String topic) {
         if (!permitted) {
-            throw Declined.of(ErrorCode.FORBIDDEN, "key " + principal.keyName() + " needs the permission to " + verb + " for " + home + "/" + queueOf(topic));
+            throw Declined.of(
+                    ErrorCode.FORBIDDEN,
+                    "key " + principal.keyName() + " needs the permission to " + verb + " for " + home + "/"
+                            + queueOf(topic));
         }
     }
 
     /** Returns null if the topic does not exist. The caller checks the permission first. */
-    @Nullable Topic find(String name) {
+    @Nullable
+    Topic find(String name) {
         String queue = queueOf(name);
         TenantView tenant = link.loop.node.directory().tenant(tenantId());
         QueueView first = queuesOf(tenant).get(queue);
         if (tenant == null || first == null) {
             return null;
         } else if (first.options().get(QueueOption.FORM) != GroupForm.STREAM) {
-            throw Declined.of(ErrorCode.NOT_FOUND, "queue " + home + "/" + queue + " is not a stream: change its form, or choose another topic");
+            throw Declined.of(
+                    ErrorCode.NOT_FOUND,
+                    "queue " + home + "/" + queue + " is not a stream: change its form, or choose another topic");
         }
         return new Topic(name, tenant, home, queue, first);
     }
@@ -131,22 +148,31 @@ final class Topics {
     Topic get(String name) {
         Topic topic = find(name);
         if (topic == null) {
-            throw Declined.of(ErrorCode.NOT_FOUND, "there is no stream " + home + "/" + queueOf(name) + ": create it, or give the key the permission to manage it");
+            throw Declined.of(
+                    ErrorCode.NOT_FOUND,
+                    "there is no stream " + home + "/" + queueOf(name)
+                            + ": create it, or give the key the permission to manage it");
         }
         return topic;
     }
 
     /** Returns the queue with that {@link Topic#id}, or null. @param likelyQueue is tried first */
-    @Nullable String queueWithId(long id, String likelyQueue) {
+    @Nullable
+    String queueWithId(long id, String likelyQueue) {
         Map<String, QueueView> queues = queuesOf(link.loop.node.directory().tenant(tenantId()));
-QueueView likely = queues.get(likelyQueue);
+        QueueView likely = queues.get(likelyQueue);
         return likely != null && likely.lastingId() == id
                 ? likelyQueue
-                : queues.entrySet().stream().filter(each -> each.getValue().lastingId() == id).map(Map.Entry::getKey).findAny().orElse(null);
+                : queues.entrySet().stream()
+                        .filter(each -> each.getValue().lastingId() == id)
+                        .map(Map.Entry::getKey)
+                        .findAny()
+                        .orElse(null);
     }
 
     /** Returns a queue under the name of its topic, or null if it is missing or is not a stream. */
-    @Nullable Topic streamOf(String queue) {
+    @Nullable
+    Topic streamOf(String queue) {
         TenantView tenant = link.loop.node.directory().tenant(tenantId());
         QueueView first = queuesOf(tenant).get(queue);
         if (tenant == null || first == null || first.options().get(QueueOption.FORM) != GroupForm.STREAM) {
@@ -167,12 +193,15 @@ QueueView likely = queues.get(likelyQueue);
         if (topic != null || name.equals(TEMPLATE) || !permissions().mayManage(home, queueOf(name))) {
             return Future.succeededFuture(topic == null ? get(name) : topic);
         }
-        return link.loop.control.run(link.gateway, queueOf(name), CREATE_WAIT_MS, () -> create(name)).map(verdict -> {
-            if (verdict instanceof Verdict.Refused refused) {
-                throw Declined.of(refused.code(), refused.message());
-            }
-            return get(name);
-        });
+        return link.loop
+                .control
+                .run(link.gateway, queueOf(name), CREATE_WAIT_MS, () -> create(name))
+                .map(verdict -> {
+                    if (verdict instanceof Verdict.Refused refused) {
+                        throw Declined.of(refused.code(), refused.message());
+                    }
+                    return get(name);
+                });
     }
 
     private static int newPartitions(String name) {
@@ -187,20 +216,33 @@ QueueView likely = queues.get(likelyQueue);
         QueueAdmin admin = link.loop.node.admin();
         QueueAdmin.Caller caller = link.gateway.caller();
         QueueAddress address = new QueueAddress(home, queueOf(name));
-        QueueAdmin.Settings settings = new QueueAdmin.Settings(Map.of(
-                QueueOption.FORM.label(), GroupForm.STREAM.label(),
-                QueueOption.ALIAS.label(), MappedNames.alias(plainName(name)),
-                QueueOption.PARTITIONS.label(), (long) newPartitions(name),
-                QueueOption.MAX_MESSAGES.label(), ENDLESS_MESSAGES,
-                QueueOption.MAX_AGE_MS.label(), NEW_RETENTION_MS), Map.of());
+        QueueAdmin.Settings settings = new QueueAdmin.Settings(
+                Map.of(
+                        QueueOption.FORM.label(),
+                        GroupForm.STREAM.label(),
+                        QueueOption.ALIAS.label(),
+                        MappedNames.alias(plainName(name)),
+                        QueueOption.PARTITIONS.label(),
+                        (long) newPartitions(name),
+                        QueueOption.MAX_MESSAGES.label(),
+                        ENDLESS_MESSAGES,
+                        QueueOption.MAX_AGE_MS.label(),
+                        NEW_RETENTION_MS),
+                Map.of());
         return admin.check(caller, address, settings)
-                .compose(checked -> is(checked, ErrorCode.QUOTA_EXCEEDED) ? Future.succeededFuture(checked) : admin.createGroup(caller, home, GroupForm.STREAM))
-                .compose(group -> group instanceof Verdict.Refused ? Future.succeededFuture(group) : admin.create(caller, address, settings))
+                .compose(checked -> is(checked, ErrorCode.QUOTA_EXCEEDED)
+                        ? Future.succeededFuture(checked)
+                        : admin.createGroup(caller, home, GroupForm.STREAM))
+                .compose(group -> group instanceof Verdict.Refused
+                        ? Future.succeededFuture(group)
+                        : admin.create(caller, address, settings))
                 .map(verdict -> {
                     if (find(name) != null) {
                         return Verdict.ADMITTED;
                     }
-                    return verdict instanceof Verdict.Refused && !is(verdict, ErrorCode.ALREADY_EXISTS) ? verdict : NOT_READY;
+                    return verdict instanceof Verdict.Refused && !is(verdict, ErrorCode.ALREADY_EXISTS)
+                            ? verdict
+                            : NOT_READY;
                 });
     }
 
@@ -213,16 +255,40 @@ QueueView likely = queues.get(likelyQueue);
      * up a queue. A topic whose creation is slow gets its route early, since sends wait for it.
      */
     Future<Response> route(String name) {
-        if (name.equals(TEMPLATE) || (isRetry(name) && !permissions().mayConsume(home, queueOf(name)) && !permissions().mayPublish(home, queueOf(name)))) {
+        if (name.equals(TEMPLATE)
+                || (isRetry(name)
+                        && !permissions().mayConsume(home, queueOf(name))
+                        && !permissions().mayPublish(home, queueOf(name)))) {
             // Clients ask for these routes by themselves, so the refusal is no event.
             return Future.succeededFuture(Response.of(ResponseCode.TOPIC_NOT_EXIST, "this key cannot use the topic"));
         }
         requireAny(name);
-        Future<Integer> partitions = isRetry(name) && find(name) == null ? Future.succeededFuture(1) : getOrCreate(name).map(Topic::partitions);
-        return link.loop.within(ROUTE_WAIT_MS, partitions, () -> Future.succeededFuture(newPartitions(name))).map(count -> {
-            JsonObject broker = JsonObject.of("brokerAddrs", JsonObject.of("0", link.address()), "brokerName", BROKER, "cluster", BROKER);
-            JsonObject queues = JsonObject.of("brokerName", BROKER, "perm", READ_AND_WRITE, "readQueueNums", count, "writeQueueNums", count, "topicSysFlag", 0);
-            return Response.of(JsonObject.of("brokerDatas", JsonArray.of(broker), "filterServerTable", new JsonObject(), "queueDatas", JsonArray.of(queues)));
-        });
+        Future<Integer> partitions = isRetry(name) && find(name) == null
+                ? Future.succeededFuture(1)
+                : getOrCreate(name).map(Topic::partitions);
+        return link.loop
+                .within(ROUTE_WAIT_MS, partitions, () -> Future.succeededFuture(newPartitions(name)))
+                .map(count -> {
+                    JsonObject broker = JsonObject.of(
+                            "brokerAddrs", JsonObject.of("0", link.address()), "brokerName", BROKER, "cluster", BROKER);
+                    JsonObject queues = JsonObject.of(
+                            "brokerName",
+                            BROKER,
+                            "perm",
+                            READ_AND_WRITE,
+                            "readQueueNums",
+                            count,
+                            "writeQueueNums",
+                            count,
+                            "topicSysFlag",
+                            0);
+                    return Response.of(JsonObject.of(
+                            "brokerDatas",
+                            JsonArray.of(broker),
+                            "filterServerTable",
+                            new JsonObject(),
+                            "queueDatas",
+                            JsonArray.of(queues)));
+                });
     }
 }

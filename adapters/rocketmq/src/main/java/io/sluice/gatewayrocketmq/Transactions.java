@@ -2,32 +2,33 @@ package io.sluice.gatewayrocketmq;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.sluice.gatewayrocketmq.wire.Command;
-import io.sluice.protocol.Decision;
-import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.Deferral;
-import io.sluice.protocol.DeferralOutcome;
-import io.sluice.queuegroups.api.DeferredPage;
-import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
-import java.util.HashMap;
-import java.util.HashSet;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.HeapCharge;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.gatewayrocketmq.wire.Command;
+import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.MessageProperties;
-import java.util.Optional;
-import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
-import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
-import java.util.Set;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
-import io.netty.buffer.Unpooled;
+import io.sluice.protocol.Decision;
+import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.DeferredPage;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 /**
  * Ends the half messages of one connection's producers, and asks these producers about the overdue ones. END_TRANSACTION
  * has no response, so a decision may be lost, and only such a check recovers it.
@@ -134,10 +135,12 @@ final class Transactions {
 
     private Optional<Owner> owner(String name) {
         if (!owners.containsKey(name) && !name.equals(INNER_PRODUCER) && Deferral.nameProblem("owner", name) == null) {
-            if (owners.isEmpty() || (owners.size() < MAX_PRODUCER_GROUPS && link.core.heap().refusal(GROUP_HEAP_BYTES) == null)) {
+            if (owners.isEmpty()
+                    || (owners.size() < MAX_PRODUCER_GROUPS && link.core.heap().refusal(GROUP_HEAP_BYTES) == null)) {
                 owners.put(name, new Owner(name));
             } else {
-                link.report("a producer group gets no checks, since its connection has too many: use another instanceName");
+                link.report(
+                        "a producer group gets no checks, since its connection has too many: use another instanceName");
             }
         }
         return Optional.ofNullable(owners.get(name));
@@ -147,7 +150,9 @@ final class Transactions {
     private void ask(DeferredPage.Item item) {
         Deferral deferral = item.deferral();
         Topic topic = topics.streamOf(item.queue());
-        Reservation room = topic != null && deferral.id().matches("[0-7][0-9a-f]{15}") ? Reservation.forOutput(link.wire, PlainBodies.grownBytes(item.content(), 0), null) : null;
+        Reservation room = topic != null && deferral.id().matches("[0-7][0-9a-f]{15}")
+                ? Reservation.forOutput(link.wire, PlainBodies.grownBytes(item.content(), 0), null)
+                : null;
         if (topic == null || room == null) {
             return;
         }
@@ -157,16 +162,22 @@ final class Transactions {
         message.properties().put(MessageProperties.HALF_MESSAGE, "true");
         message.properties().put(MessageProperties.CHECK_COUNT, Integer.toString(Math.max(1, item.checkCount())));
         ByteBuf body = Unpooled.buffer();
-        codec.write(message, new MessageCodec.Place(topic.name(), Math.max(0, deferral.partition()), 0, position, item.storedMs()), body);
+        codec.write(
+                message,
+                new MessageCodec.Place(topic.name(), Math.max(0, deferral.partition()), 0, position, item.storedMs()),
+                body);
         String key = message.property(MessageProperties.UNIQUE_KEY);
-        link.tell(RequestCode.CHECK_TRANSACTION_STATE, Map.of(
-                "topic", topic.name(),
-                "bname", Topics.BROKER,
-                "commitLogOffset", Long.toString(position),
-                "tranStateTableOffset", Long.toString(topic.id()),
-                "msgId", key,
-                "transactionId", key,
-                "offsetMsgId", codec.id(position)), ByteBufUtil.getBytes(body));
+        link.tell(
+                RequestCode.CHECK_TRANSACTION_STATE,
+                Map.of(
+                        "topic", topic.name(),
+                        "bname", Topics.BROKER,
+                        "commitLogOffset", Long.toString(position),
+                        "tranStateTableOffset", Long.toString(topic.id()),
+                        "msgId", key,
+                        "transactionId", key,
+                        "offsetMsgId", codec.id(position)),
+                ByteBufUtil.getBytes(body));
         room.sent();
     }
 
@@ -177,18 +188,24 @@ final class Transactions {
             return Future.succeededFuture(Response.OK);
         }
         String named = request.text("topic", "");
-        String queue = topics.queueWithId(request.number("tranStateTableOffset"), named.isEmpty() ? lastQueue : Topics.queueOf(named));
+        String queue = topics.queueWithId(
+                request.number("tranStateTableOffset"), named.isEmpty() ? lastQueue : Topics.queueOf(named));
         if (queue == null) {
             throw Declined.of(ErrorCode.NOT_FOUND, "a transaction has ended after its topic was deleted");
         }
         lastQueue = queue;
         String id = idOf(request.number("commitLogOffset"));
         Decision decision = wish == COMMIT ? Decision.COMMIT : Decision.ROLL_BACK;
-        return link.gateway.requests.ask(session -> session.decide(topics.home + "/" + queue, id, decision)).map(outcome -> {
-            if (outcome == (wish == COMMIT ? DeferralOutcome.ROLLED_BACK : DeferralOutcome.COMMITTED)) {
-                throw new Declined(ResponseCode.ILLEGAL_OPERATION, "a transaction was both committed and rolled back, and the first decision holds: let checkLocalTransaction return UNKNOW while a transaction runs");
-            }
-            return Response.OK;
-        });
+        return link.gateway
+                .requests
+                .ask(session -> session.decide(topics.home + "/" + queue, id, decision))
+                .map(outcome -> {
+                    if (outcome == (wish == COMMIT ? DeferralOutcome.ROLLED_BACK : DeferralOutcome.COMMITTED)) {
+                        throw new Declined(
+                                ResponseCode.ILLEGAL_OPERATION,
+                                "a transaction was both committed and rolled back, and the first decision holds: let checkLocalTransaction return UNKNOW while a transaction runs");
+                    }
+                    return Response.OK;
+                });
     }
 }

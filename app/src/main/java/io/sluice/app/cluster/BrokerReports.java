@@ -1,11 +1,11 @@
 package io.sluice.app.cluster;
 
-import io.sluice.config.BrokerProtocol;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.NodeReport;
-import io.sluice.app.start.Endpoints;
 import io.sluice.app.start.AdvertisedAddresses;
+import io.sluice.app.start.Endpoints;
+import io.sluice.config.BrokerProtocol;
 import io.sluice.config.SluiceConfig;
 import io.sluice.gatewaykafka.ReportedCluster.Member;
 import io.sluice.gatewaykafka.ReportedCluster.Reports;
@@ -40,7 +40,8 @@ record BrokerReports(SluiceConfig config, int selfId, ClusterReports reports) {
     /** Clients can connect a moment before the node has noted its ports. */
     private Member self() {
         Endpoints bound = reports.own().endpoints();
-        AdvertisedAddresses own = bound == null ? AdvertisedAddresses.of(BrokerProtocol.KAFKA, config, name -> 0) : bound.kafka();
+        AdvertisedAddresses own =
+                bound == null ? AdvertisedAddresses.of(BrokerProtocol.KAFKA, config, name -> 0) : bound.kafka();
         NodeReport report = reports.last().of(config.node().id());
         return new Member(
                 selfId, own.plain(), own.tls(), config.node().zone(), report == null ? State.HEALTHY : state(report));

@@ -1,6 +1,5 @@
 package io.sluice.app.cluster;
 
-import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.NodeReport;
@@ -9,6 +8,7 @@ import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
 import io.sluice.gatewaykafka.spi.NodeBus;
+import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;

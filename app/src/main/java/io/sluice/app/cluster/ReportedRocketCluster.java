@@ -1,13 +1,13 @@
 package io.sluice.app.cluster;
 
-import io.sluice.app.start.AdvertisedAddresses;
-import io.sluice.config.BrokerProtocol;
-import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.app.report.ClusterReports;
-import io.sluice.app.start.Endpoints;
 import io.sluice.app.report.LastReports;
-import io.sluice.gatewayrocketmq.spi.RocketCluster;
+import io.sluice.app.start.AdvertisedAddresses;
+import io.sluice.app.start.Endpoints;
+import io.sluice.config.BrokerProtocol;
 import io.sluice.config.SluiceConfig;
+import io.sluice.gatewayrocketmq.spi.RocketCluster;
+import io.sluice.tenantmanager.api.ClusterMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -54,19 +54,23 @@ final class ReportedRocketCluster implements RocketCluster {
     @Override
     public String address(boolean tls) {
         Endpoints bound = reports.own().endpoints();
-        AdvertisedAddresses own = bound == null ? AdvertisedAddresses.of(BrokerProtocol.ROCKETMQ, config, name -> 0) : bound.rocketmq();
+        AdvertisedAddresses own =
+                bound == null ? AdvertisedAddresses.of(BrokerProtocol.ROCKETMQ, config, name -> 0) : bound.rocketmq();
         return tls ? own.tls() : own.plain();
     }
 
     @Override
     public Future<Buffer> ask(String node, Buffer request, int timeoutMs) {
-        return bus.<Buffer>request(ADDRESS + node, request, new DeliveryOptions().setSendTimeout(timeoutMs)).map(response -> response.body());
+        return bus.<Buffer>request(ADDRESS + node, request, new DeliveryOptions().setSendTimeout(timeoutMs))
+                .map(response -> response.body());
     }
 
     @Override
     public void serve(Function<Buffer, Future<Buffer>> handler) {
-        bus.<Buffer>consumer(ADDRESS + self(), request -> handler.apply(request.body())
-                .onSuccess(request::reply)
-                .onFailure(cause -> request.fail(0, cause.toString())));
+        bus.<Buffer>consumer(
+                ADDRESS + self(),
+                request -> handler.apply(request.body())
+                        .onSuccess(request::reply)
+                        .onFailure(cause -> request.fail(0, cause.toString())));
     }
 }

@@ -1,7 +1,7 @@
 package io.sluice.app.report;
 
-import io.sluice.app.start.Endpoints;
 import io.sluice.app.start.AdvertisedAddresses;
+import io.sluice.app.start.Endpoints;
 import io.sluice.log.api.LogConfiguration;
 import io.sluice.log.api.LogMember;
 import io.sluice.log.api.LogMembership;

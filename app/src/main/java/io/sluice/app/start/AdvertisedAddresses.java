@@ -14,12 +14,17 @@ public record AdvertisedAddresses(String plain, String tls) {
      * @param protocol one with {@link AdvertisedSettings}
      * @param namedPorts the bound port of a name; 0 until it is known
      */
-    public static AdvertisedAddresses of(BrokerProtocol protocol, SluiceConfig config, ToIntFunction<String> namedPorts) {
+    public static AdvertisedAddresses of(
+            BrokerProtocol protocol, SluiceConfig config, ToIntFunction<String> namedPorts) {
         AdvertisedSettings settings = (AdvertisedSettings) protocol.settings(config);
         String host = Endpoints.toldHost(config.gateway());
         return new AdvertisedAddresses(
                 address(settings.port(), namedPorts.applyAsInt(protocol.scheme()), settings.advertisedAddress(), host),
-                address(settings.tlsPort(), namedPorts.applyAsInt(protocol.tlsScheme()), settings.tlsAdvertisedAddress(), host));
+                address(
+                        settings.tlsPort(),
+                        namedPorts.applyAsInt(protocol.tlsScheme()),
+                        settings.tlsAdvertisedAddress(),
+                        host));
     }
 
     /** Whether other machines can connect, but are then told a loopback address that nobody has set. */
@@ -31,7 +36,8 @@ public record AdvertisedAddresses(String plain, String tls) {
         return config.gateway().advertisedHost().isEmpty()
                 && Endpoints.isAny(config.gateway().host())
                 && ((!told.plain.isEmpty() && settings.advertisedAddress().isEmpty())
-                        || (!told.tls.isEmpty() && settings.tlsAdvertisedAddress().isEmpty()));
+                        || (!told.tls.isEmpty()
+                                && settings.tlsAdvertisedAddress().isEmpty()));
     }
 
     private static String address(String setting, int boundPort, String advertised, String host) {

@@ -26,7 +26,7 @@ public record Endpoints(
         boolean tls,
         Map<String, String> adapters,
         AdvertisedAddresses kafka,
-AdvertisedAddresses rocketmq) {
+        AdvertisedAddresses rocketmq) {
 
     /** @param namedPorts the bound port of a name, or 0 */
     public static Endpoints of(
@@ -49,7 +49,7 @@ AdvertisedAddresses rocketmq) {
                 gateway.tls().onMainPorts(),
                 Collections.unmodifiableMap(adapters),
                 AdvertisedAddresses.of(BrokerProtocol.KAFKA, config, namedPorts),
-AdvertisedAddresses.of(BrokerProtocol.ROCKETMQ, config, namedPorts));
+                AdvertisedAddresses.of(BrokerProtocol.ROCKETMQ, config, namedPorts));
     }
 
     static String toldHost(GatewaySettings gateway) {
@@ -66,8 +66,8 @@ AdvertisedAddresses.of(BrokerProtocol.ROCKETMQ, config, namedPorts));
         Map<String, String> told = new LinkedHashMap<>(adapters);
         told.replace("kafka", kafka.plain());
         told.replace("kafkas", kafka.tls());
-told.replace("rocketmq", rocketmq.plain());
-told.replace("rocketmqs", rocketmq.tls());
+        told.replace("rocketmq", rocketmq.plain());
+        told.replace("rocketmqs", rocketmq.tls());
         return told;
     }
 

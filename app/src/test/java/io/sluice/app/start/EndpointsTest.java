@@ -1,9 +1,9 @@
 package io.sluice.app.start;
 
-import io.sluice.config.BrokerProtocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sluice.config.BrokerProtocol;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
 import io.sluice.config.SluiceConfig;
@@ -55,9 +55,12 @@ class EndpointsTest {
     @Test
     void noticesThatRemoteClientsOfKafkaWouldBeSentToLoopback() throws Exception {
         String any = "--gateway-host=0.0.0.0";
-        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any, "--kafka-port=0"))).isTrue();
-        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any))).isFalse();
-        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any, "--kafka-port=0", "--kafka-advertised-address=a")))
+        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any, "--kafka-port=0")))
+                .isTrue();
+        assertThat(AdvertisedAddresses.areGuessed(BrokerProtocol.KAFKA, config(any)))
+                .isFalse();
+        assertThat(AdvertisedAddresses.areGuessed(
+                        BrokerProtocol.KAFKA, config(any, "--kafka-port=0", "--kafka-advertised-address=a")))
                 .isFalse();
     }
 

@@ -36,7 +36,7 @@ final class GrowthTest {
                         // Takes a Reservation.
                         "PlainBodies",
                         // Behind RecordDecoder and SentBodies, see below.
-"Inflation",
+                        "Inflation",
                         // Limited by CompressedEntry.MAX_PLAIN_BYTES, or by the size of a span.
                         "BlockCodec",
                         // Takes a HeapReservation.
@@ -50,7 +50,7 @@ final class GrowthTest {
     @Test
     void kafkasBatchesAreDecodedOnlyWhereTheirMemoryIsReserved() {
         assertThat(usersOf(".*\\.Inflation#inflate")).containsExactlyInAnyOrder("BatchInflation", "SentBodies");
-assertThat(usersOf(".*\\.BatchInflation#inflate")).containsExactly("RecordDecoder");
+        assertThat(usersOf(".*\\.BatchInflation#inflate")).containsExactly("RecordDecoder");
         assertThat(usersOf(".*\\.RecordDecoder#decode")).containsExactly("PendingBatch");
     }
 }

@@ -1,12 +1,12 @@
 package io.sluice.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongTo;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameStartingWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -74,7 +74,7 @@ final class LayeringTest {
                 .dependOnClassesThat(resideInAPackage("io.sluice.queuegroups..")
                         .and(resideOutsideOfPackage("io.sluice.queuegroups.api.sessionstate"))
                         .and(resideOutsideOfPackage("io.sluice.queuegroups.api.transaction"))
-.and(not(belongTo(simpleName("DeferredPage"))))));
+                        .and(not(belongTo(simpleName("DeferredPage"))))));
     }
 
     @Test

@@ -14,7 +14,7 @@ public final class LoginHints {
         return switch (protocol) {
             case AMQP, MQTT -> protocol.scheme() + "://TENANT:KEY@" + address;
             case KAFKA -> address + " (Kafka, SASL PLAIN with TENANT and KEY)";
-case ROCKETMQ -> address + " (RocketMQ, with the access key id and the secret of a signing key)";
+            case ROCKETMQ -> address + " (RocketMQ, with the access key id and the secret of a signing key)";
         };
     }
 
@@ -30,7 +30,7 @@ case ROCKETMQ -> address + " (RocketMQ, with the access key id and the secret of
             case KAFKA ->
                 "Kafka at %s: %s, mechanism PLAIN, user %s, password $SLUICE_KEY"
                         .formatted(address, tls ? "SASL_SSL" : "SASL_PLAINTEXT", tenant);
-case ROCKETMQ -> "RocketMQ at %s%s: log in with a signing key".formatted(address, tls ? " with TLS" : "");
+            case ROCKETMQ -> "RocketMQ at %s%s: log in with a signing key".formatted(address, tls ? " with TLS" : "");
         };
     }
 }

@@ -102,7 +102,8 @@ final class PolledStream {
                 served.nextOffset,
                 from.maxBytes(),
                 from.uncommitted(),
-                from.compressed(), from.maxCount()));
+                from.compressed(),
+                from.maxCount()));
         long count = part.unread().count() - served.count;
         long bytes = part.unread().bytes() - served.bytes;
         Unread left = count > 0 && bytes > 0 ? new Unread(count, bytes, bytes / count) : Unread.NONE;

@@ -74,11 +74,11 @@ final class ReadPlan {
             long ownBytes = Math.max(unread.firstBytes(), Math.min(room, share));
             long bytesEach = Math.max(1, unread.bytes() / unread.count());
             long ownCount = Math.min(Math.min(stepCount - count, unread.count()), ownBytes / bytesEach + 1);
-if (ownCount > stream.from.maxCount()) {
-ownCount = stream.from.maxCount();
-// Twice the average, so that the count and not the size ends the read.
-ownBytes = Math.max(unread.firstBytes(), Math.min(ownBytes, 2 * ownCount * bytesEach));
-}
+            if (ownCount > stream.from.maxCount()) {
+                ownCount = stream.from.maxCount();
+                // Twice the average, so that the count and not the size ends the read.
+                ownBytes = Math.max(unread.firstBytes(), Math.min(ownBytes, 2 * ownCount * bytesEach));
+            }
             cursors.put(stream, stream.cursor(ownCount, ownBytes));
             count += ownCount;
             bytes += ownBytes;

@@ -17,11 +17,11 @@ public final class ReadSession implements StreamReader {
     /** For each stream of an open request, with what its protocol keeps. */
     private static final int STREAM_HEAP_BYTES = 400;
 
-/** For each concurrent poll, beside its stream. */
-private static final int POLL_HEAP_BYTES = 1_200;
+    /** For each concurrent poll, beside its stream. */
+    private static final int POLL_HEAP_BYTES = 1_200;
 
     private final Supplier<ReadScope> scopes;
-private final ReadScope scope;
+    private final ReadScope scope;
     private final StreamRotation rotation;
     private final ReadAhead ahead;
     private final Set<Promise<?>> open = new LinkedHashSet<>();
@@ -30,10 +30,10 @@ private final ReadScope scope;
     private boolean ended;
 
     /** @param scopes returns a scope with a new reader at each call */
-public ReadSession(Supplier<ReadScope> scopes) {
-this.scopes = scopes;
-this.scope = scopes.get();
-this.rotation = new StreamRotation(scope, scope.heap());
+    public ReadSession(Supplier<ReadScope> scopes) {
+        this.scopes = scopes;
+        this.scope = scopes.get();
+        this.rotation = new StreamRotation(scope, scope.heap());
         this.ahead = new ReadAhead(scope, rotation);
     }
 

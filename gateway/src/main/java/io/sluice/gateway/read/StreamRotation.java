@@ -27,7 +27,7 @@ final class StreamRotation {
     private long ticket;
 
     StreamRotation(ReadScope scope, HeapCharge heap) {
-this.heap = heap;
+        this.heap = heap;
         this.turns = scope.flow().reads;
         this.ticket = turns.ticket();
     }

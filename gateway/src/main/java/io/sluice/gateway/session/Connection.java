@@ -74,8 +74,8 @@ final class Connection implements ClientConnection, ClientList.Listed {
     /** The bytes received before the login, less those that {@link #expectLargeLogin} has granted. */
     private long bytesBeforeLogin;
 
-/** Holds the memory of a large first request until the login; otherwise null. */
-private @Nullable ConnectionMemory largeLogin;
+    /** Holds the memory of a large first request until the login; otherwise null. */
+    private @Nullable ConnectionMemory largeLogin;
     /** Whether the link has closed. */
     private boolean linkClosed;
     /**
@@ -118,7 +118,8 @@ private @Nullable ConnectionMemory largeLogin;
         largeLogin = memory;
         // Ids of tenants are positive.
         memory.join(Long.MIN_VALUE | ClientNetwork.of(link.peer().remoteHost()), 1);
-        boolean granted = bytes - Wire.MAX_BYTES_BEFORE_LOGIN <= loop.settings().maxFrameBytes() && memory.received().take(bytes);
+        boolean granted = bytes - Wire.MAX_BYTES_BEFORE_LOGIN <= loop.settings().maxFrameBytes()
+                && memory.received().take(bytes);
         bytesBeforeLogin -= granted ? bytes : 0;
         return granted;
     }
@@ -190,7 +191,7 @@ private @Nullable ConnectionMemory largeLogin;
         }
         AcceptedLogin granted = handshake.open(login, this, link);
         endLargeLogin();
-acceptedLogin = granted;
+        acceptedLogin = granted;
         long tenantId = granted.principal().tenantId();
         link.peer().memory().join(tenantId, loop.weight(tenantId));
         liveness.setMaxSilence(login.silenceMs());
@@ -514,7 +515,7 @@ acceptedLogin = granted;
             return;
         }
         linkClosed = true;
-endLargeLogin();
+        endLargeLogin();
         timers.cancel();
         if (acceptedLogin != null) {
             acceptedLogin.heap().close();

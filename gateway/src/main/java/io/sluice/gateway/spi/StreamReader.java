@@ -58,9 +58,17 @@ public interface StreamReader {
      * @param compressed whether the sink wants to compress its messages; see {@link Sink#allowCompression}
      * @param maxCount the most messages that a poll reads of it
      */
-    record From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed, int maxCount) {
+    record From(
+            QueueAddress stream,
+            long queueId,
+            long offset,
+            int maxBytes,
+            boolean uncommitted,
+            boolean compressed,
+            int maxCount) {
         /** For any number of messages. */
-        public From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
+        public From(
+                QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
             this(stream, queueId, offset, maxBytes, uncommitted, compressed, Integer.MAX_VALUE);
         }
 

@@ -19,7 +19,10 @@ import io.sluice.tenantmanager.api.ScopedLimit;
 import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +51,11 @@ public final class FakeTenants implements Directory, Admission {
     public static final long GROUP = 1000;
     public static final long CREATED = 1;
     public static final long PAID = 2;
+
+    /** Each key of {@code acme} is also an access key id, with this secret and the next queue group. */
+    public static final String SIGNING_SECRET = "signing-secret";
+
+    public static final String SIGNING_GROUP = "signed";
 
     private final Map<Long, TenantView> views = new ConcurrentHashMap<>();
     private final Map<Long, FakeGate> gates = new ConcurrentHashMap<>();
@@ -176,6 +186,9 @@ public final class FakeTenants implements Directory, Admission {
                     0,
                     own.keyName());
         }
+        if (credential instanceof Credential.Hmac hmac) {
+            return authenticate(new Credential.Key("acme", isSigned(hmac) ? hmac.accessKeyId() : ""));
+        }
         Credential.Key shown = (Credential.Key) credential;
         String tenant = shown.tenant();
         String key = shown.secret();
@@ -238,7 +251,20 @@ public final class FakeTenants implements Directory, Admission {
 
     @Override
     public @Nullable KnownKey signingKey(String accessKeyId) {
-        return null;
+        return authenticate(new Credential.Key("acme", accessKeyId)) instanceof AuthResult.Granted granted
+                ? new KnownKey(granted.principal(), account(granted.principal().tenantId()), SIGNING_GROUP)
+                : null;
+    }
+
+    private static boolean isSigned(Credential.Hmac shown) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA1");
+            mac.init(new SecretKeySpec(SIGNING_SECRET.getBytes(StandardCharsets.UTF_8), "HmacSHA1"));
+            mac.update(shown.head());
+            return Arrays.equals(mac.doFinal(shown.body()), shown.signature());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override

@@ -24,7 +24,7 @@ final class Signatures {
     private static final Pattern ACCESS_KEY_ID = Pattern.compile(KeyMaterial.ACCESS_KEY_ID);
     private static final Pattern SCOPE = Pattern.compile("\\d{8}/[A-Za-z0-9_-]{1,64}/[a-z0-9-]{1,32}/aws4_request");
     private static final String HMAC = "HmacSHA256";
-private static final String HMAC_SHA1 = "HmacSHA1";
+    private static final String HMAC_SHA1 = "HmacSHA1";
     /** About 400 bytes each. */
     private static final int MAX_CACHED = 10_000;
 

@@ -324,8 +324,8 @@ public final class TenantDirectory implements Directory {
         } else if (credential instanceof Credential.Vouched vouched) {
             return external.byVouching(vouched);
         } else if (credential instanceof Credential.Hmac hmac) {
-return signatures.check(hmac, secretsOf(hmac.accessKeyId()));
-}
+            return signatures.check(hmac, secretsOf(hmac.accessKeyId()));
+        }
         return find((Credential.Signature) credential);
     }
 

@@ -37,7 +37,8 @@ public final class SluiceExtension implements BeforeAllCallback, BeforeEachCallb
      * One flag for each constant of {@code BrokerProtocol}, which this published module cannot import.
      * {@code AdaptersTest} reads the field by its name, and compares the two.
      */
-    private static final List<String> OPEN_PORTS = List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--rocketmq-port=0");
+    private static final List<String> OPEN_PORTS =
+            List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--rocketmq-port=0");
 
     private final int count;
     private final UnaryOperator<LocalCluster.Spec> change;

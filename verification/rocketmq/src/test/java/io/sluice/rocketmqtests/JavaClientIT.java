@@ -8,6 +8,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -85,7 +87,8 @@ class JavaClientIT {
         return made;
     }
 
-    private DefaultMQPushConsumer consumer(String group, String topic, String tags, MessageListenerConcurrently listener) throws MQClientException {
+    private DefaultMQPushConsumer consumer(
+            String group, String topic, String tags, MessageListenerConcurrently listener) throws MQClientException {
         DefaultMQPushConsumer consumer = access.pushConsumer(group);
         consumer.subscribe(topic, tags);
         consumer.registerMessageListener(listener);
@@ -104,7 +107,12 @@ class JavaClientIT {
         DefaultMQPushConsumer consumer = start(consumer("billing", TOPIC, "*", received));
 
         MessageExt got = received.next();
-        assertThat(List.of(Received.text(got), got.getTags(), got.getKeys(), got.getUserProperty("région"), got.getMsgId()))
+        assertThat(List.of(
+                        Received.text(got),
+                        got.getTags(),
+                        got.getKeys(),
+                        got.getUserProperty("région"),
+                        got.getMsgId()))
                 .containsExactly("hello", "paid", "order-1", "süd", result.getMsgId());
         assertThat(got.getFlag()).isEqualTo(7);
         assertThat(got.getQueueOffset()).isEqualTo(result.getQueueOffset()).isZero();
@@ -112,21 +120,24 @@ class JavaClientIT {
         consumer.shutdown();
         producer.send(message("later"), FIRST);
         JsonObject group = consumerGroup();
-        assertThat(List.of(group.getString("id"), group.getString("protocolType"))).containsExactly("%ROCKETMQ%billing", "rocketmq");
+        assertThat(List.of(group.getString("id"), group.getString("protocolType")))
+                .containsExactly("%ROCKETMQ%billing", "rocketmq");
         assertThat(group.getLong("lag")).isEqualTo(1);
         start(consumer("billing", TOPIC, "*", received));
         assertThat(received.texts(1)).containsExactly("later");
     }
 
     private JsonObject consumerGroup() throws IOException {
-        return new JsonObject(cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/groups/rocket/consumer-groups", ""))
+        return new JsonObject(
+                        cluster.node(0).admin("GET", "/v1/tenants/" + tenant + "/groups/rocket/consumer-groups", ""))
                 .getJsonArray("consumerGroups")
                 .getJsonObject(0);
     }
 
     @Test
     void everyKindOfSendReachesAPullConsumer() throws Exception {
-        assertThat(producer.send(List.of(message("a"), message("b")), FIRST).getQueueOffset()).isZero();
+        assertThat(producer.send(List.of(message("a"), message("b")), FIRST).getQueueOffset())
+                .isZero();
         CompletableFuture<SendResult> async = new CompletableFuture<>();
         producer.send(message("c"), FIRST, new SendCallback() {
             @Override
@@ -156,7 +167,8 @@ class JavaClientIT {
             received.messages.addAll(consumer.poll(1_000));
         }
         assertThat(received.texts(expected.size())).isEqualTo(expected);
-        assertThat(List.of(producer.minOffset(FIRST), producer.maxOffset(FIRST), producer.searchOffset(FIRST, 0))).containsExactly(0L, 7L, 0L);
+        assertThat(List.of(producer.minOffset(FIRST), producer.maxOffset(FIRST), producer.searchOffset(FIRST, 0)))
+                .containsExactly(0L, 7L, 0L);
     }
 
     @Test
@@ -196,7 +208,8 @@ class JavaClientIT {
 
         for (int retries = 0; retries <= 2; retries++) {
             MessageExt got = received.next();
-            assertThat(List.<Object>of(got.getTopic(), got.getMsgId(), got.getReconsumeTimes())).containsExactly(TOPIC, id, retries);
+            assertThat(List.<Object>of(got.getTopic(), got.getMsgId(), got.getReconsumeTimes()))
+                    .containsExactly(TOPIC, id, retries);
         }
         Received dead = new Received();
         start(consumer("operators", "%DLQ%billing", "*", dead));
@@ -236,7 +249,8 @@ class JavaClientIT {
         long sentMs = System.currentTimeMillis();
         Message timed = message("timed");
         timed.setDeliverTimeMs(sentMs + 2_000);
-        String handle = producer.send(timed, new MessageQueue(TOPIC, "sluice", 3)).getRecallHandle();
+        String handle =
+                producer.send(timed, new MessageQueue(TOPIC, "sluice", 3)).getRecallHandle();
         Message levelled = message("levelled");
         levelled.setDelayTimeLevel(1);
         producer.send(levelled, new MessageQueue(TOPIC, "sluice", 2));
@@ -264,9 +278,13 @@ class JavaClientIT {
             }
         });
         start(deciding);
-        for (LocalTransactionState state : List.of(LocalTransactionState.ROLLBACK_MESSAGE, LocalTransactionState.COMMIT_MESSAGE, LocalTransactionState.UNKNOW)) {
+        for (LocalTransactionState state : List.of(
+                LocalTransactionState.ROLLBACK_MESSAGE,
+                LocalTransactionState.COMMIT_MESSAGE,
+                LocalTransactionState.UNKNOW)) {
             Message message = message(state.name());
-            message.putUserProperty("CHECK_IMMUNITY_TIME_IN_SECONDS", state == LocalTransactionState.COMMIT_MESSAGE ? "600" : "2");
+            message.putUserProperty(
+                    "CHECK_IMMUNITY_TIME_IN_SECONDS", state == LocalTransactionState.COMMIT_MESSAGE ? "600" : "2");
             deciding.sendMessageInTransaction(message, state);
         }
         start(consumer("billing", TOPIC, "*", received));
@@ -281,17 +299,41 @@ class JavaClientIT {
         byte[] large = new byte[1_200_000];
         new Random(1).nextBytes(large);
         assertThatThrownBy(() -> producer.send(new Message(TOPIC, large))).hasMessageContaining("messageBytes");
-        DefaultMQProducer reader = start(RocketAccess.addKey(cluster, tenant, "reader", "consume:*/*").producer("p"));
+        DefaultMQProducer reader = start(
+                RocketAccess.addKey(cluster, tenant, "reader", "consume:*/*").producer("p"));
         assertThatThrownBy(() -> reader.send(message("x"), FIRST)).hasMessageContaining("permission to publish");
 
-        DefaultMQProducer stranger = start(new RocketAccess(access.address(), access.accessKeyId(), "wrong").producer("p"));
+        DefaultMQProducer stranger =
+                start(new RocketAccess(access.address(), access.accessKeyId(), "wrong").producer("p"));
         assertThatThrownBy(() -> stranger.fetchPublishMessageQueues(TOPIC)).hasStackTraceContaining("secret is wrong");
+    }
+
+    @Test
+    void theExampleRuns(@TempDir Path directory) throws Exception {
+        Path output = directory.resolve("output");
+        Process example = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Duser.home=" + directory,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "../../examples/RocketMq.java",
+                        access.address(),
+                        access.accessKeyId(),
+                        access.secret())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        shutdowns.push(example::destroyForcibly);
+        assertThat(example.waitFor(90, TimeUnit.SECONDS)).isTrue();
+        assertThat(output).content().contains("received order 4711");
     }
 
     /** The name server has another address than the broker, so the send is the first request of its connection. */
     @Test
     void aLargeSendCanLogIn() throws Exception {
-        DefaultMQProducer other = start(access.at(access.address().replace("127.0.0.1", "localhost")).producer("p"));
+        DefaultMQProducer other = start(
+                access.at(access.address().replace("127.0.0.1", "localhost")).producer("p"));
         byte[] large = new byte[900_000];
         new Random(1).nextBytes(large);
         other.send(new Message(TOPIC, large), FIRST);

@@ -38,10 +38,21 @@ record RocketAccess(String address, String accessKeyId, String secret) {
         return addKey(cluster, tenant, "all", "publish:*/*", "consume:*/*", "manage:*/*");
     }
 
-    static RocketAccess addKey(LocalCluster cluster, String tenant, String name, String... permissions) throws IOException {
-        JsonObject key = JsonObject.of("name", name, "permissions", JsonArray.of((Object[]) permissions), "signing", JsonObject.of("group", GROUP));
-        JsonObject made = new JsonObject(cluster.node(0).admin("POST", "/v1/tenants/" + tenant + "/keys", key.encode()));
-        return new RocketAccess(cluster.node(0).address("rocketmq"), made.getJsonObject("signing").getString("accessKeyId"), made.getString("key"));
+    static RocketAccess addKey(LocalCluster cluster, String tenant, String name, String... permissions)
+            throws IOException {
+        JsonObject key = JsonObject.of(
+                "name",
+                name,
+                "permissions",
+                JsonArray.of((Object[]) permissions),
+                "signing",
+                JsonObject.of("group", GROUP));
+        JsonObject made =
+                new JsonObject(cluster.node(0).admin("POST", "/v1/tenants/" + tenant + "/keys", key.encode()));
+        return new RocketAccess(
+                cluster.node(0).address("rocketmq"),
+                made.getJsonObject("signing").getString("accessKeyId"),
+                made.getString("key"));
     }
 
     RocketAccess at(String otherAddress) {

@@ -14,7 +14,10 @@ final class ControlCalls {
     private final ControlQueue<AdminOutcome> queue;
 
     ControlCalls(Timers timers) {
-        this.queue = new ControlQueue<>(timers, AdminOutcome::isOpen, AdminOutcome.again("earlier changes took too long: send the request again"));
+        this.queue = new ControlQueue<>(
+                timers,
+                AdminOutcome::isOpen,
+                AdminOutcome.again("earlier changes took too long: send the request again"));
     }
 
     /** Makes attempts while their outcome {@link AdminOutcome#isOpen is open}. None begins after that time. */

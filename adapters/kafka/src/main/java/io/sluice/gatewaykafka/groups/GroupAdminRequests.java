@@ -156,7 +156,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
                                             row.protocolType(),
                                             row.hasMembers() ? GroupPhase.STABLE : GroupPhase.EMPTY)));
                     all.keySet().removeIf(id -> id.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX));
-return coordinators.loaded(client, home).map(loaded -> {
+                    return coordinators.loaded(client, home).map(loaded -> {
                         loaded.forEach(group -> all.put(group.groupId(), group));
                         return all.values();
                     });

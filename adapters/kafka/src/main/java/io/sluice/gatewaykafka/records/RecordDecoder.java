@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.records;
 
-import io.sluice.gateway.spi.session.ScratchBytes;
 import com.github.luben.zstd.util.Native;
+import io.sluice.gateway.spi.session.ScratchBytes;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;

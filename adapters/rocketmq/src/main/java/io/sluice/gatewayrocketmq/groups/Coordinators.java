@@ -1,19 +1,19 @@
 package io.sluice.gatewayrocketmq.groups;
 
-import java.util.concurrent.CopyOnWriteArrayList;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.tenantmanager.api.Directory;
-import io.vertx.core.Future;
 import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.sluice.gateway.spi.LoopServices;
-import java.util.Objects;
-import io.vertx.core.Promise;
-import io.sluice.gatewayrocketmq.spi.RocketCluster;
-import io.sluice.tenantmanager.api.TenantView;
-import io.vertx.core.buffer.Buffer;
 
 /** Brings a call to the node and the event loop that coordinate its consumer group, and back. Safe for any thread. */
 public final class Coordinators {
@@ -55,14 +55,18 @@ public final class Coordinators {
         TenantView tenant = directory.tenant(call.tenantId());
         GroupView home = tenant == null ? null : tenant.groups().get(call.home());
         if (home == null) {
-            return Future.succeededFuture(GroupCall.error("the key's queue group " + call.home() + " does not exist", false));
+            return Future.succeededFuture(
+                    GroupCall.error("the key's queue group " + call.home() + " does not exist", false));
         }
         String node = cluster.coordinator(home.shard());
-        return node.equals(cluster.self()) ? serve(call) : cluster.ask(node, call.toJson().toBuffer(), timeoutMs).map(JsonObject::new);
+        return node.equals(cluster.self())
+                ? serve(call)
+                : cluster.ask(node, call.toJson().toBuffer(), timeoutMs).map(JsonObject::new);
     }
 
     private Future<JsonObject> serve(GroupCall call) {
-        GroupLoop loop = loops.get(Math.floorMod(Objects.hash(call.tenantId(), call.home(), call.group()), loops.size()));
+        GroupLoop loop =
+                loops.get(Math.floorMod(Objects.hash(call.tenantId(), call.home(), call.group()), loops.size()));
         Promise<JsonObject> response = Promise.promise();
         loop.services.execute(() -> Future.succeededFuture()
                 .compose(begun -> loop.serve(call))

@@ -2,6 +2,7 @@ package io.sluice.gatewayrocketmq.groups;
 
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+
 /**
  * One call of a connection to the coordinator of a consumer group. Its JSON crosses the bus, so it is part of the
  * format. Each call can be repeated. Its response is a JSON object, with {@link #ERROR} if it has failed.
@@ -61,10 +62,18 @@ record GroupCall(long tenantId, String home, String group, String host, Kind kin
     }
 
     JsonObject toJson() {
-        return JsonObject.of("tenant", tenantId, "home", home, "group", group, "host", host).put("kind", kind.name()).put("details", details);
+        return JsonObject.of("tenant", tenantId, "home", home, "group", group, "host", host)
+                .put("kind", kind.name())
+                .put("details", details);
     }
 
     static GroupCall of(JsonObject json) {
-        return new GroupCall(json.getLong("tenant"), json.getString("home"), json.getString("group"), json.getString("host"), Kind.valueOf(json.getString("kind")), json.getJsonObject("details"));
+        return new GroupCall(
+                json.getLong("tenant"),
+                json.getString("home"),
+                json.getString("group"),
+                json.getString("host"),
+                Kind.valueOf(json.getString("kind")),
+                json.getJsonObject("details"));
     }
 }

@@ -1,21 +1,21 @@
 package io.sluice.gatewayrocketmq.groups;
 
-import java.util.UUID;
-import java.util.ArrayDeque;
-import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gatewayrocketmq.groups.GroupCall.Kind;
 import io.sluice.gatewayrocketmq.wire.Declined;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.sluice.gateway.spi.LoopServices;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import io.vertx.core.Promise;
-import io.sluice.gatewayrocketmq.groups.GroupCall.Kind;
-import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of one connection to one consumer group. It repeats each call through a change of the coordinator, gathers
@@ -85,17 +85,20 @@ public final class GroupChannel {
                 .put(GroupCall.FILTERS, stored.toBuffer().length() <= MAX_FILTER_BYTES ? stored : new JsonObject());
         membership = details;
         heardMs = nowMs();
-        return ask(Kind.JOIN, details, waitMs).andThen(ended -> {
-            if (!watching) {
-                watch();
-            }
-        }).mapEmpty();
+        return ask(Kind.JOIN, details, waitMs)
+                .andThen(ended -> {
+                    if (!watching) {
+                        watch();
+                    }
+                })
+                .mapEmpty();
     }
 
     /** Removes the member, through whichever connection it has joined. */
     public Future<Void> unregister(String client) {
         membership = null;
-        return ask(Kind.LEAVE, JsonObject.of(GroupCall.CLIENT, client), PATIENCE_MS).mapEmpty();
+        return ask(Kind.LEAVE, JsonObject.of(GroupCall.CLIENT, client), PATIENCE_MS)
+                .mapEmpty();
     }
 
     /** @param leaves false if the client is expected on another connection, so that its member stays for its lease */
@@ -125,16 +128,25 @@ public final class GroupChannel {
     public Future<Optional<CommittedOffset>> offset(String queue, int partition, int waitMs) {
         String name = ConsumerGroupEntries.offsetName(queue, partition);
         return ask(Kind.OFFSET, JsonObject.of(GroupCall.NAME, name), waitMs)
-                .map(found -> Optional.ofNullable(found.getString(GroupCall.VALUE)).map(value -> CommittedOffset.of(name, value)));
+                .map(found -> Optional.ofNullable(found.getString(GroupCall.VALUE))
+                        .map(value -> CommittedOffset.of(name, value)));
     }
 
     /** Completes with the partitions that the client holds now. */
     public Future<List<String>> lock(String client, List<String> partitions, int waitMs) {
-        return ask(Kind.LOCK, JsonObject.of(GroupCall.CLIENT, client, GroupCall.NAMES, new JsonArray(partitions)), waitMs).map(GroupCall::names);
+        return ask(
+                        Kind.LOCK,
+                        JsonObject.of(GroupCall.CLIENT, client, GroupCall.NAMES, new JsonArray(partitions)),
+                        waitMs)
+                .map(GroupCall::names);
     }
 
     public Future<Void> unlock(String client, List<String> partitions) {
-        return ask(Kind.UNLOCK, JsonObject.of(GroupCall.CLIENT, client, GroupCall.NAMES, new JsonArray(partitions)), PATIENCE_MS).mapEmpty();
+        return ask(
+                        Kind.UNLOCK,
+                        JsonObject.of(GroupCall.CLIENT, client, GroupCall.NAMES, new JsonArray(partitions)),
+                        PATIENCE_MS)
+                .mapEmpty();
     }
 
     public Future<Boolean> hasLocks(int waitMs) {
@@ -167,7 +179,10 @@ public final class GroupChannel {
         flushMs = Long.MAX_VALUE;
         while (!commits.isEmpty()) {
             JsonObject offsets = new JsonObject();
-            commits.keySet().stream().limit(COMMITS_PER_CALL).toList().forEach(name -> offsets.put(name, commits.remove(name)));
+            commits.keySet().stream()
+                    .limit(COMMITS_PER_CALL)
+                    .toList()
+                    .forEach(name -> offsets.put(name, commits.remove(name)));
             lastCommit = enqueue(Kind.COMMIT, JsonObject.of(GroupCall.OFFSETS, offsets), PATIENCE_MS);
         }
         return lastCommit.mapEmpty();
@@ -217,7 +232,8 @@ public final class GroupChannel {
         if (error == null) {
             first.response.complete(response);
         } else {
-            first.response.fail(Declined.unavailable(response.getBoolean(GroupCall.FINAL) ? error : error + ": try again"));
+            first.response.fail(
+                    Declined.unavailable(response.getBoolean(GroupCall.FINAL) ? error : error + ": try again"));
         }
     }
 
@@ -228,9 +244,17 @@ public final class GroupChannel {
         JsonObject member = membership;
         watching = member != null;
         if (member != null) {
-            JsonObject details = JsonObject.of(GroupCall.CLIENT, member.getString(GroupCall.CLIENT), GroupCall.CONNECTION, connection, GroupCall.VERSION, version);
+            JsonObject details = JsonObject.of(
+                    GroupCall.CLIENT,
+                    member.getString(GroupCall.CLIENT),
+                    GroupCall.CONNECTION,
+                    connection,
+                    GroupCall.VERSION,
+                    version);
             long askedHeardMs = heardMs;
-            coordinators.call(services, call(Kind.WATCH, details), LoadedGroup.MAX_WATCH_MS + ATTEMPT_MS).onSuccess(response -> watched(response, heardMs == askedHeardMs));
+            coordinators
+                    .call(services, call(Kind.WATCH, details), LoadedGroup.MAX_WATCH_MS + ATTEMPT_MS)
+                    .onSuccess(response -> watched(response, heardMs == askedHeardMs));
         }
     }
 
@@ -243,7 +267,8 @@ public final class GroupChannel {
         } else if (response.containsKey(GroupCall.ERROR)) {
             services.timers().after(RETRY_MS, this::watch);
         } else if (owner == null) {
-            ask(Kind.JOIN, member, ATTEMPT_MS).onComplete(ended -> services.timers().after(ended.succeeded() ? 0 : REJOIN_MS, this::watch));
+            ask(Kind.JOIN, member, ATTEMPT_MS)
+                    .onComplete(ended -> services.timers().after(ended.succeeded() ? 0 : REJOIN_MS, this::watch));
         } else if (!owner.equals(connection)) {
             // The client has moved to another connection, unless its heartbeat on this one is still on its way.
             membership = isCurrent && calls.isEmpty() ? null : member;

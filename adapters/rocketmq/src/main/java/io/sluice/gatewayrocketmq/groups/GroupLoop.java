@@ -1,19 +1,20 @@
 package io.sluice.gatewayrocketmq.groups;
 
-import io.sluice.protocol.ConsumerGroupEntries;
-import io.sluice.tenantmanager.api.Directory;
-import io.sluice.protocol.ErrorCode;
-import io.vertx.core.Future;
-import io.sluice.gateway.spi.session.GroupSessionState;
-import io.sluice.tenantmanager.api.GroupView;
-import java.util.HashMap;
-import io.vertx.core.json.JsonObject;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.GroupSessionState;
+import io.sluice.gatewayrocketmq.spi.RocketCluster;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.Directory;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.TenantView;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.sluice.gateway.spi.Refusal;
-import io.sluice.gatewayrocketmq.spi.RocketCluster;
-import io.sluice.tenantmanager.api.TenantView;
+
 /** Loads the consumer groups of one event loop on demand, and gives them their time. <em>Confined to:</em> the loop. */
 final class GroupLoop {
     private static final int TICK_MS = 500;
@@ -48,9 +49,12 @@ final class GroupLoop {
         }
         Key key = new Key(call.tenantId(), call.home(), home.groupId(), call.group());
         Slot slot = slots.get(key);
-        return (slot == null ? load(key, tenant.name(), call.host()) : slot).loaded
+        return (slot == null ? load(key, tenant.name(), call.host()) : slot)
+                .loaded
                 .compose(group -> group.serve(call))
-                .recover(cause -> cause instanceof Refusal refusal ? Future.succeededFuture(GroupCall.error(refusal.reason, !refusal.code.retryable())) : Future.failedFuture(cause));
+                .recover(cause -> cause instanceof Refusal refusal
+                        ? Future.succeededFuture(GroupCall.error(refusal.reason, !refusal.code.retryable()))
+                        : Future.failedFuture(cause));
     }
 
     /** Returns null if the queue group is gone, or another node coordinates its consumer groups. */
@@ -62,8 +66,14 @@ final class GroupLoop {
 
     private Slot load(Key key, String tenant, String host) {
         String id = ConsumerGroupEntries.ROCKETMQ_PREFIX + key.group;
-        GroupSessionState store = new GroupSessionState(new GroupSessionState.Key("rocketmq", key.tenantId, tenant, key.home, id), services, host, () -> forget(key), GroupLoop::refusal);
-        Slot slot = new Slot(store, store.claim().map(done -> new LoadedGroup(store)).onFailure(cause -> store.close()));
+        GroupSessionState store = new GroupSessionState(
+                new GroupSessionState.Key("rocketmq", key.tenantId, tenant, key.home, id),
+                services,
+                host,
+                () -> forget(key),
+                GroupLoop::refusal);
+        Slot slot = new Slot(
+                store, store.claim().map(done -> new LoadedGroup(store)).onFailure(cause -> store.close()));
         if (!store.hasEnded()) {
             slots.put(key, slot);
             planTick();

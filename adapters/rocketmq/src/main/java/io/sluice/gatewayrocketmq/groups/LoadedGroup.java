@@ -1,23 +1,23 @@
 package io.sluice.gatewayrocketmq.groups;
 
-import java.util.stream.Collectors;
-import io.sluice.protocol.ConsumerGroupEntries;
-import io.vertx.core.Future;
-import io.sluice.gateway.spi.session.GroupSessionState;
-import java.util.HashMap;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.GroupSessionState;
+import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
+import io.sluice.protocol.ConsumerGroupEntries.Head;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.vertx.core.Promise;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.TreeMap;
-import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
-import io.sluice.protocol.ConsumerGroupEntries.Head;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One consumer group while this node coordinates it. Beside the head and the offsets of {@link ConsumerGroupEntries},
@@ -69,7 +69,8 @@ final class LoadedGroup {
         long endMs;
         long watchEndMs;
 
-        @Nullable Promise<Void> watch;
+        @Nullable
+        Promise<Void> watch;
 
         Member(String entry, long endMs) {
             this.entry = entry;
@@ -106,10 +107,14 @@ final class LoadedGroup {
             case JOIN -> join(client, in);
             case LEAVE -> leave(client, in.getString(GroupCall.CONNECTION));
             case WATCH -> watch(client, in.getString(GroupCall.CONNECTION), in.getLong(GroupCall.VERSION));
-            case MEMBERS -> write(Map.of(), JsonObject.of(GroupCall.NAMES, new JsonArray(List.copyOf(members.keySet()))));
+            case MEMBERS ->
+                write(Map.of(), JsonObject.of(GroupCall.NAMES, new JsonArray(List.copyOf(members.keySet()))));
             case FILTER -> Future.succeededFuture(filter(in.getString(GroupCall.NAME), in.getLong(GroupCall.VERSION)));
             case COMMIT -> commit(in.getJsonObject(GroupCall.OFFSETS));
-            case OFFSET -> store.barrier().map(done -> JsonObject.of(GroupCall.VALUE, store.stored().entries().get(in.getString(GroupCall.NAME))));
+            case OFFSET ->
+                store.barrier()
+                        .map(done -> JsonObject.of(
+                                GroupCall.VALUE, store.stored().entries().get(in.getString(GroupCall.NAME))));
             case LOCK -> lock(client, GroupCall.names(in));
             case UNLOCK -> unlock(client, GroupCall.names(in));
             case HAS_LOCKS -> write(Map.of(), JsonObject.of(GroupCall.VALUE, !locks.isEmpty()));
@@ -125,13 +130,19 @@ final class LoadedGroup {
     }
 
     private Future<JsonObject> join(String client, JsonObject in) {
-        String entry = JsonObject.of(GroupCall.CONNECTION, in.getString(GroupCall.CONNECTION), GroupCall.FILTERS, in.getJsonObject(GroupCall.FILTERS)).encode();
+        String entry = JsonObject.of(
+                        GroupCall.CONNECTION,
+                        in.getString(GroupCall.CONNECTION),
+                        GroupCall.FILTERS,
+                        in.getJsonObject(GroupCall.FILTERS))
+                .encode();
         Member old = members.get(client);
         if (old != null && old.entry.equals(entry)) {
             old.endMs = nowMs + MEMBER_LEASE_MS;
             return store.isBusy() ? write(Map.of(), new JsonObject()) : Future.succeededFuture(new JsonObject());
         } else if (old == null && members.size() >= MAX_MEMBERS) {
-            return Future.succeededFuture(GroupCall.error("the consumer group has " + MAX_MEMBERS + " members already: stop some", true));
+            return Future.succeededFuture(
+                    GroupCall.error("the consumer group has " + MAX_MEMBERS + " members already: stop some", true));
         }
         members.put(client, new Member(entry, nowMs + MEMBER_LEASE_MS));
         if (old != null) {
@@ -151,12 +162,13 @@ final class LoadedGroup {
     }
 
     private Future<JsonObject> store(String client, String entry, boolean changesList) {
-        return write(Map.of(MEMBER_PREFIX + client, entry, ConsumerGroupEntries.HEAD, head()), new JsonObject()).onSuccess(done -> {
-            if (changesList) {
-                version++;
-                wakeAll();
-            }
-        });
+        return write(Map.of(MEMBER_PREFIX + client, entry, ConsumerGroupEntries.HEAD, head()), new JsonObject())
+                .onSuccess(done -> {
+                    if (changesList) {
+                        version++;
+                        wakeAll();
+                    }
+                });
     }
 
     /** Responds to all watches, which their connections then repeat. */
@@ -179,7 +191,9 @@ final class LoadedGroup {
         }
         return due.map(woken -> {
             Member now = members.get(client);
-            return now == null ? new JsonObject() : JsonObject.of(GroupCall.CONNECTION, now.connection, GroupCall.VERSION, version);
+            return now == null
+                    ? new JsonObject()
+                    : JsonObject.of(GroupCall.CONNECTION, now.connection, GroupCall.VERSION, version);
         });
     }
 
@@ -190,7 +204,11 @@ final class LoadedGroup {
         return members.values().stream()
                 .filter(member -> member.entry.contains(quoted))
                 .findFirst()
-                .map(member -> JsonObject.of(GroupCall.VALUE, new JsonObject(member.entry).getJsonObject(GroupCall.FILTERS).getString(key)))
+                .map(member -> JsonObject.of(
+                        GroupCall.VALUE,
+                        new JsonObject(member.entry)
+                                .getJsonObject(GroupCall.FILTERS)
+                                .getString(key)))
                 .orElseGet(JsonObject::new);
     }
 
@@ -200,7 +218,9 @@ final class LoadedGroup {
         for (String name : offsets.fieldNames()) {
             String value = offsets.getString(name);
             String old = store.stored().entries().get(name);
-            if (store.isBusy() || old == null || !isSame(CommittedOffset.of(name, old), CommittedOffset.of(name, value))) {
+            if (store.isBusy()
+                    || old == null
+                    || !isSame(CommittedOffset.of(name, old), CommittedOffset.of(name, value))) {
                 changes.put(name, value);
             }
         }
@@ -214,7 +234,9 @@ final class LoadedGroup {
 
     /** An offset is written again after a day, since a group without members expires unless it changes. */
     private static boolean isSame(CommittedOffset old, CommittedOffset fresh) {
-        return old.offset() == fresh.offset() && old.topicId() == fresh.topicId() && fresh.committedMs() - old.committedMs() < TimeUnit.DAYS.toMillis(1);
+        return old.offset() == fresh.offset()
+                && old.topicId() == fresh.topicId()
+                && fresh.committedMs() - old.committedMs() < TimeUnit.DAYS.toMillis(1);
     }
 
     private Future<JsonObject> lock(String client, List<String> names) {
@@ -258,7 +280,8 @@ final class LoadedGroup {
         }
         locks.entrySet().stream()
                 .filter(each -> each.getValue().endMs <= nowMs)
-                .collect(Collectors.groupingBy(each -> each.getValue().client, Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
+                .collect(Collectors.groupingBy(
+                        each -> each.getValue().client, Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
                 .forEach(this::unlock);
         heap.set((long) LEASE_HEAP_BYTES * (members.size() + locks.size()));
         if (members.isEmpty() && locks.isEmpty() && nowMs - lastCallMs >= LINGER_MS && !store.isBusy()) {

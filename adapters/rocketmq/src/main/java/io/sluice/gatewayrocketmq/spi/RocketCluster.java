@@ -1,8 +1,8 @@
 package io.sluice.gatewayrocketmq.spi;
 
-import java.util.function.Function;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Function;
 
 /** The cluster as this node sees it. Safe for any thread. */
 public interface RocketCluster {

@@ -1,7 +1,7 @@
 package io.sluice.gatewayrocketmq.wire;
 
-import java.util.Map;
 import io.vertx.core.buffer.Buffer;
+import java.util.Map;
 
 /**
  * One frame of the Remoting protocol. The getters of fields throw {@link Declined} for a missing or malformed one.
@@ -10,7 +10,15 @@ import io.vertx.core.buffer.Buffer;
  * @param binary whether its header is binary, and not JSON
  * @param body not copied, must not be altered
  */
-public record Command(int code, int version, int opaque, int flag, boolean binary, String remark, Map<String, String> fields, byte[] body) {
+public record Command(
+        int code,
+        int version,
+        int opaque,
+        int flag,
+        boolean binary,
+        String remark,
+        Map<String, String> fields,
+        byte[] body) {
     public static final int RESPONSE = 1;
     public static final int ONE_WAY = 2;
 
@@ -65,7 +73,10 @@ public record Command(int code, int version, int opaque, int flag, boolean binar
 
     public JsonBody json() {
         if (body.length > MAX_JSON_BYTES) {
-            throw new Declined(ResponseCode.SYSTEM_ERROR, "the request's body exceeds " + MAX_JSON_BYTES + " bytes: spread the subscriptions over more clients");
+            throw new Declined(
+                    ResponseCode.SYSTEM_ERROR,
+                    "the request's body exceeds " + MAX_JSON_BYTES
+                            + " bytes: spread the subscriptions over more clients");
         }
         return JsonBody.parse(Buffer.buffer(body));
     }

@@ -1,15 +1,15 @@
 package io.sluice.gatewayrocketmq.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.vertx.core.buffer.Buffer;
 
 /**
  * Reads and writes frames: {@code u32 length, u8 header type, u24 header length, header, body}. A binary header is
@@ -61,7 +61,15 @@ public final class CommandCodec {
                 fields.put(name, value.toString());
             }
         });
-        return new Command((int) header.number("code"), (int) header.number("version"), (int) header.number("opaque"), (int) header.number("flag"), false, header.text("remark"), fields, body);
+        return new Command(
+                (int) header.number("code"),
+                (int) header.number("version"),
+                (int) header.number("opaque"),
+                (int) header.number("flag"),
+                false,
+                header.text("remark"),
+                fields,
+                body);
     }
 
     private static Command readBinary(ByteBuf in, byte[] body) {
@@ -73,7 +81,9 @@ public final class CommandCodec {
         Map<String, String> fields = new TreeMap<>();
         ByteBuf map = slice(in, in.readInt());
         while (map.isReadable()) {
-            fields.put(slice(map, map.readUnsignedShort()).toString(UTF_8), slice(map, map.readInt()).toString(UTF_8));
+            fields.put(
+                    slice(map, map.readUnsignedShort()).toString(UTF_8),
+                    slice(map, map.readInt()).toString(UTF_8));
         }
         return new Command(code, version, opaque, flag, true, remark, fields, body);
     }

@@ -1,6 +1,7 @@
 package io.sluice.gatewayrocketmq.wire;
 
 import io.sluice.protocol.ErrorCode;
+
 /** Why a request is refused. It is thrown or fails a future, and has no stack trace, since clients cause it. */
 public final class Declined extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -21,7 +22,9 @@ public final class Declined extends RuntimeException {
     }
 
     public static Declined malformed(String problem) {
-        return new Declined(ResponseCode.SYSTEM_ERROR, "the request is malformed, since " + problem + ": check the client's library");
+        return new Declined(
+                ResponseCode.SYSTEM_ERROR,
+                "the request is malformed, since " + problem + ": check the client's library");
     }
 
     public static Declined illegal(String problem) {

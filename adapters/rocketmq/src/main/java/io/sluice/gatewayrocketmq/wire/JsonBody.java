@@ -1,11 +1,11 @@
 package io.sluice.gatewayrocketmq.wire;
 
-import java.util.ArrayList;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.util.List;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A JSON object from a client. Its getters throw {@link Declined} for a value of the wrong type. */
 public record JsonBody(JsonObject json) {

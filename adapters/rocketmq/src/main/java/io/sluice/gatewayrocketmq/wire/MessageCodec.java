@@ -1,11 +1,11 @@
 package io.sluice.gatewayrocketmq.wire;
 
-import io.netty.buffer.ByteBuf;
-import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.util.NetUtil;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.zip.CRC32;
 
 /**
@@ -36,7 +36,8 @@ public record MessageCodec(long storeHost) {
         if (!NetUtil.isValidIpV4Address(host)) {
             return new MessageCodec(0);
         }
-        long ip = ByteBuffer.wrap(NetUtil.createByteArrayFromIpAddressString(host)).getInt();
+        long ip = ByteBuffer.wrap(NetUtil.createByteArrayFromIpAddressString(host))
+                .getInt();
         return new MessageCodec((ip << Integer.SIZE) | (Integer.parseInt(address.substring(colon + 1)) & 0xFFFF));
     }
 
@@ -57,8 +58,13 @@ public record MessageCodec(long storeHost) {
         CRC32 crc = new CRC32();
         crc.update(message.body());
         int start = out.writerIndex();
-        out.writeInt(0).writeInt(longTopic ? LONG_TOPIC_MAGIC : MAGIC).writeInt((int) crc.getValue() & Integer.MAX_VALUE);
-        out.writeInt(place.partition).writeInt(message.flag()).writeLong(place.offset).writeLong(place.position);
+        out.writeInt(0)
+                .writeInt(longTopic ? LONG_TOPIC_MAGIC : MAGIC)
+                .writeInt((int) crc.getValue() & Integer.MAX_VALUE);
+        out.writeInt(place.partition)
+                .writeInt(message.flag())
+                .writeLong(place.offset)
+                .writeLong(place.position);
         out.writeInt(message.bornHost().length > Integer.BYTES ? BORN_HOST_V6 : 0);
         // The producer's port is not stored.
         out.writeLong(message.bornMs()).writeBytes(message.bornHost()).writeInt(0);

@@ -1,10 +1,11 @@
 package io.sluice.gatewayrocketmq.wire;
 
 import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.nio.charset.StandardCharsets;
+
 /** The properties of a message as one text: each is its name, U+0001, its value and U+0002. Stateless. */
 public final class MessageProperties {
     public static final String TAGS = "TAGS";
@@ -31,7 +32,25 @@ public final class MessageProperties {
     private static final char AFTER_VALUE = 2;
 
     /** What clients and brokers set for their own work. Other protocols do not see these. */
-    private static final Set<String> INTERNAL = Set.of(UNIQUE_KEY, DELAY_LEVEL, DELAY_SECONDS, DELAY_MILLIS, DELIVER_AT, HALF_MESSAGE, PRODUCER_GROUP, FIRST_CHECK_SECONDS, CHECK_COUNT, RETRY_TOPIC, ORIGIN_ID, "WAIT", "INSTANCE_ID", "MIN_OFFSET", "MAX_OFFSET", "CONSUME_START_TIME", "RECONSUME_TIME", "MAX_RECONSUME_TIMES");
+    private static final Set<String> INTERNAL = Set.of(
+            UNIQUE_KEY,
+            DELAY_LEVEL,
+            DELAY_SECONDS,
+            DELAY_MILLIS,
+            DELIVER_AT,
+            HALF_MESSAGE,
+            PRODUCER_GROUP,
+            FIRST_CHECK_SECONDS,
+            CHECK_COUNT,
+            RETRY_TOPIC,
+            ORIGIN_ID,
+            "WAIT",
+            "INSTANCE_ID",
+            "MIN_OFFSET",
+            "MAX_OFFSET",
+            "CONSUME_START_TIME",
+            "RECONSUME_TIME",
+            "MAX_RECONSUME_TIMES");
 
     private MessageProperties() {}
 
@@ -66,7 +85,10 @@ public final class MessageProperties {
             String name = each.getKey();
             String value = each.getValue();
             long moreBytes = 2L + ByteBufUtil.utf8Bytes(name) + ByteBufUtil.utf8Bytes(value);
-            boolean fits = !value.isEmpty() && value.indexOf(AFTER_VALUE) < 0 && name.indexOf(AFTER_NAME) < 0 && name.indexOf(AFTER_VALUE) < 0;
+            boolean fits = !value.isEmpty()
+                    && value.indexOf(AFTER_VALUE) < 0
+                    && name.indexOf(AFTER_NAME) < 0
+                    && name.indexOf(AFTER_VALUE) < 0;
             if (fits && bytes + moreBytes <= MAX_DELIVERED_BYTES) {
                 text.append(name).append(AFTER_NAME).append(value).append(AFTER_VALUE);
                 bytes += moreBytes;

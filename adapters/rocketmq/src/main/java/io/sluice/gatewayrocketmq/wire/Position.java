@@ -12,7 +12,10 @@ public record Position(boolean retry, int partition, long offset) {
     private static final int RETRY_SHIFT = 60;
 
     public static Position of(long number) {
-        return new Position(((number >>> RETRY_SHIFT) & 1) != 0, (int) (number >>> PARTITION_SHIFT) & 0xFF, number & ((1L << PARTITION_SHIFT) - 1));
+        return new Position(
+                ((number >>> RETRY_SHIFT) & 1) != 0,
+                (int) (number >>> PARTITION_SHIFT) & 0xFF,
+                number & ((1L << PARTITION_SHIFT) - 1));
     }
 
     public long number() {

@@ -1,8 +1,9 @@
 package io.sluice.gatewayrocketmq.wire;
 
+import io.sluice.gateway.spi.session.Reservation;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
-import io.sluice.gateway.spi.session.Reservation;
+
 /**
  * What a handler responds.
  *
@@ -31,6 +32,14 @@ public record Response(ResponseCode code, String remark, Map<String, String> fie
 
     /** It has the client's version, since Java sends SQL filters only to a broker with a recent one. */
     public Command to(Command request) {
-        return new Command(code.number, request.version(), request.opaque(), Command.RESPONSE, request.binary(), remark, fields, body);
+        return new Command(
+                code.number,
+                request.version(),
+                request.opaque(),
+                Command.RESPONSE,
+                request.binary(),
+                remark,
+                fields,
+                body);
     }
 }

@@ -1,6 +1,7 @@
 package io.sluice.gatewayrocketmq.wire;
 
 import io.sluice.protocol.ErrorCode;
+
 /**
  * The outcomes of requests. FLUSH_DISK_TIMEOUT and its like are missing on purpose: a producer raises no exception for
  * them, so its application would take a lost message for a stored one.

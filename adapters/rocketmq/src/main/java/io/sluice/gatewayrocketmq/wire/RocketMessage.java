@@ -1,6 +1,7 @@
 package io.sluice.gatewayrocketmq.wire;
 
 import java.util.Map;
+
 /**
  * A message as RocketMQ's clients know it, without its place.
  *
@@ -9,7 +10,8 @@ import java.util.Map;
  * @param properties its holder may change them
  * @param body without compression
  */
-public record RocketMessage(int flag, long bornMs, byte[] bornHost, int reconsumeTimes, Map<String, String> properties, byte[] body) {
+public record RocketMessage(
+        int flag, long bornMs, byte[] bornHost, int reconsumeTimes, Map<String, String> properties, byte[] body) {
     /** Returns an empty text for a missing property. */
     public String property(String name) {
         return properties.getOrDefault(name, "");

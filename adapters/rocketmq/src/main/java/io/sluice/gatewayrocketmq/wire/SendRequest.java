@@ -1,12 +1,13 @@
 package io.sluice.gatewayrocketmq.wire;
 
-import java.util.ArrayList;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.netty.buffer.Unpooled;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Reads the three requests that send messages. Two of them name their fields by letters. It throws {@link Declined}. */
 public record SendRequest(Command command) {
@@ -44,7 +45,8 @@ public record SendRequest(Command command) {
     }
 
     public boolean isBatch() {
-        return command.code() == RequestCode.SEND_BATCH_MESSAGE || Boolean.parseBoolean(command.text(name("batch", "m"), ""));
+        return command.code() == RequestCode.SEND_BATCH_MESSAGE
+                || Boolean.parseBoolean(command.text(name("batch", "m"), ""));
     }
 
     /** @param body the request's body without compression */
@@ -53,7 +55,8 @@ public record SendRequest(Command command) {
         int retries = Math.max(0, command.integer(name("reconsumeTimes", "j"), 0));
         if (!isBatch()) {
             Map<String, String> properties = properties(command.text(name("properties", "i"), ""));
-            return List.of(new RocketMessage(command.integer(name("flag", "h"), 0), bornMs, bornHost, retries, properties, body));
+            return List.of(new RocketMessage(
+                    command.integer(name("flag", "h"), 0), bornMs, bornHost, retries, properties, body));
         }
         List<RocketMessage> messages = new ArrayList<>();
         ByteBuf in = Unpooled.wrappedBuffer(body);
@@ -75,7 +78,8 @@ public record SendRequest(Command command) {
 
     private static Map<String, String> properties(String text) {
         if (ByteBufUtil.utf8Bytes(text) > MessageProperties.MAX_SENT_BYTES) {
-            throw Declined.illegal("the properties exceed " + MessageProperties.MAX_SENT_BYTES + " bytes: move data into the body");
+            throw Declined.illegal(
+                    "the properties exceed " + MessageProperties.MAX_SENT_BYTES + " bytes: move data into the body");
         }
         return MessageProperties.parse(text);
     }

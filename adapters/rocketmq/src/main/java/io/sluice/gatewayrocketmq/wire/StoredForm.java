@@ -1,21 +1,21 @@
 package io.sluice.gatewayrocketmq.wire;
 
 import io.netty.buffer.ByteBufUtil;
-import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.sluice.gateway.spi.session.PlainBodies;
+import io.sluice.gateway.spi.session.Reservation;
+import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.MessageWriter;
-import org.jspecify.annotations.Nullable;
 import io.sluice.protocol.OriginSection;
-import io.sluice.gateway.spi.session.PlainBodies;
-import io.sluice.gateway.spi.session.Reservation;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
-import io.sluice.protocol.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between a {@link RocketMessage} and Sluice's wire form. Tags, keys and the application's properties are
@@ -33,7 +33,8 @@ public final class StoredForm {
     public static ByteBuffer write(RocketMessage message) {
         Map<String, String> headers = new LinkedHashMap<>();
         Map<String, String> internal = new LinkedHashMap<>();
-        message.properties().forEach((name, value) -> (MessageProperties.isInternal(name) ? internal : headers).put(name, value));
+        message.properties()
+                .forEach((name, value) -> (MessageProperties.isInternal(name) ? internal : headers).put(name, value));
         byte[] text = MessageProperties.encode(internal);
         ByteBuffer origin = ByteBuffer.allocate(HOST_AT + message.bornHost().length + text.length)
                 .putInt(message.flag())
@@ -60,7 +61,8 @@ public final class StoredForm {
      * @param id becomes its unique key if it has none
      * @param room covers {@link PlainBodies#grownBytes}
      */
-    public static RocketMessage read(ByteBuffer messages, int at, long publishedMs, Supplier<String> id, Reservation room) {
+    public static RocketMessage read(
+            ByteBuffer messages, int at, long publishedMs, Supplier<String> id, Reservation room) {
         PlainBodies.Body plain = PlainBodies.body(messages, at, room);
         byte[] body = new byte[plain.bytes().remaining()];
         plain.bytes().get(body);
@@ -69,7 +71,8 @@ public final class StoredForm {
         Map<String, String> properties = new LinkedHashMap<>();
         if (origin != null) {
             origin.position(HOST_AT).get(host);
-            properties = MessageProperties.parse(StandardCharsets.UTF_8.decode(origin).toString());
+            properties = MessageProperties.parse(
+                    StandardCharsets.UTF_8.decode(origin).toString());
         }
         properties.computeIfAbsent(MessageProperties.UNIQUE_KEY, absent -> id.get());
         // The tags go first, so that they are delivered also if not all headers fit.
@@ -82,7 +85,13 @@ public final class StoredForm {
         }
         return origin == null
                 ? new RocketMessage(0, publishedMs, host, 0, properties, body)
-                : new RocketMessage(origin.getInt(0), origin.getLong(Integer.BYTES), host, origin.getInt(Integer.BYTES + Long.BYTES), properties, body);
+                : new RocketMessage(
+                        origin.getInt(0),
+                        origin.getLong(Integer.BYTES),
+                        host,
+                        origin.getInt(Integer.BYTES + Long.BYTES),
+                        properties,
+                        body);
     }
 
     private static @Nullable ByteBuffer originOf(ByteBuffer messages, int at) {

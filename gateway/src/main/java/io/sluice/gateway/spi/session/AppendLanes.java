@@ -1,6 +1,5 @@
 package io.sluice.gateway.spi.session;
 
-import java.util.function.Predicate;
 import io.sluice.gateway.spi.BatchThrottle.Claim;
 import io.sluice.gateway.spi.ClientConnection.BatchRoom;
 import io.sluice.gateway.spi.HeapCharge;
@@ -11,7 +10,6 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import it.unimi.dsi.fastutil.booleans.BooleanConsumer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Appends the messages of one client to streams in order, and tells their offsets. It is for protocols whose clients
@@ -45,13 +45,14 @@ public final class AppendLanes implements AdapterAppender.Listener {
     private static final int TICK_MS = 50;
 
     private static final Refusal OVER_RATE = Refusal.of(
-            ErrorCode.THROTTLED, "the message waited a second for a publish rate: send more slowly, or raise the limit");
+            ErrorCode.THROTTLED,
+            "the message waited a second for a publish rate: send more slowly, or raise the limit");
     private static final Refusal NO_SHARD =
             Refusal.of(ErrorCode.UNAVAILABLE, "the partition's shard does not respond: send the message again");
 
     private final AdapterSession session;
     private final AdapterAppender appender;
-    private final BooleanConsumer whenFull;
+    private final Consumer<Boolean> whenFull;
     private final Map<QueueAddress, Lane> lanes = new HashMap<>();
 
     /** The lanes that have appends, in the order of their turns. */
@@ -65,7 +66,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
     private record Append(int count, ByteBuffer messages, boolean patient, long sinceMs, Promise<Long> stored) {}
 
     /** @param whenFull hears when the caller must stop taking messages from its client, and when it may go on */
-    public AppendLanes(AdapterSession session, BooleanConsumer whenFull) {
+    public AppendLanes(AdapterSession session, Consumer<Boolean> whenFull) {
         this.session = session;
         this.appender = session.appender(this);
         this.whenFull = whenFull;

@@ -1,6 +1,5 @@
 package io.sluice.gateway.spi.session;
 
-import java.util.function.Predicate;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Timers;
 import io.vertx.core.Future;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -43,11 +43,7 @@ public final class ControlQueue<T> {
     }
 
     private record WaitingCall<T>(
-            AdapterSession client,
-            String name,
-            long endNs,
-            Supplier<Future<T>> attempt,
-            Promise<T> outcome) {}
+            AdapterSession client, String name, long endNs, Supplier<Future<T>> attempt, Promise<T> outcome) {}
 
     /**
      * @param isOpen whether an outcome calls for another attempt

@@ -1,6 +1,5 @@
 package io.sluice.gateway.spi.session;
 
-import java.util.function.Function;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -99,7 +99,12 @@ public final class GroupSessionState implements AdapterClient {
     }
 
     /** @param failures makes the causes with which futures fail */
-    public GroupSessionState(Key key, LoopServices services, String remoteHost, Runnable whenEnded, Function<Failure, RuntimeException> failures) {
+    public GroupSessionState(
+            Key key,
+            LoopServices services,
+            String remoteHost,
+            Runnable whenEnded,
+            Function<Failure, RuntimeException> failures) {
         this.key = key;
         this.services = services;
         this.whenEnded = whenEnded;

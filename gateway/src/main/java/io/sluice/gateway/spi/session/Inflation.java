@@ -81,11 +81,14 @@ public final class Inflation {
     }
 
     /** Not by {@code GZIPInputStream}, which recurses for each empty member. */
-    private static <E extends Exception> void deflated(boolean gzip, ByteBuffer in, ScratchBytes<E> out) throws E, DataFormatException {
+    private static <E extends Exception> void deflated(boolean gzip, ByteBuffer in, ScratchBytes<E> out)
+            throws E, DataFormatException {
         Inflater inflater = new Inflater(gzip);
         try {
             while (in.hasRemaining()) {
-                if (gzip) { skipGzipHeader(in); }
+                if (gzip) {
+                    skipGzipHeader(in);
+                }
                 inflater.reset();
                 inflater.setInput(in);
                 while (!inflater.finished()) {

@@ -1,10 +1,10 @@
 package io.sluice.gateway.spi.session;
 
-import java.util.function.IntFunction;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
 /**
  * A growing buffer that serves one batch after the other. <em>Confined to:</em> one thread.

@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
-import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewaykafka.groups.epochs.BeatOutcome;
 import io.sluice.gatewaykafka.groups.epochs.EpochMembership;
 import io.sluice.gatewaykafka.groups.epochs.MemberBeat;

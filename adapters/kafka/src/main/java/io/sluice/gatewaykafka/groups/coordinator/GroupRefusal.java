@@ -32,10 +32,11 @@ public final class GroupRefusal extends RuntimeException {
     }
 
     static GroupRefusal ofStore(GroupSessionState.Failure failure) {
-        return new GroupRefusal(switch (failure) {
-            case ENDED -> KafkaError.NOT_COORDINATOR;
-            case BUSY -> KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
-            case FULL -> KafkaError.COORDINATOR_NOT_AVAILABLE;
-        });
+        return new GroupRefusal(
+                switch (failure) {
+                    case ENDED -> KafkaError.NOT_COORDINATOR;
+                    case BUSY -> KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
+                    case FULL -> KafkaError.COORDINATOR_NOT_AVAILABLE;
+                });
     }
 }

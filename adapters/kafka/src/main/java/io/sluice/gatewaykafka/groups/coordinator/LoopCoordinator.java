@@ -1,7 +1,7 @@
 package io.sluice.gatewaykafka.groups.coordinator;
 
-import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.wire.KafkaError;
@@ -35,7 +35,12 @@ final class LoopCoordinator {
     Future<CoordinatedGroup> load(ConsumerGroupKey key, String remoteHost) {
         Slot slot = slots.get(key);
         if (slot == null) {
-            GroupSessionState sessionState = new GroupSessionState(new GroupSessionState.Key("kafka", key.tenantId(), key.tenant(), key.home(), key.groupId()), services, remoteHost, () -> forget(key), GroupRefusal::ofStore);
+            GroupSessionState sessionState = new GroupSessionState(
+                    new GroupSessionState.Key("kafka", key.tenantId(), key.tenant(), key.home(), key.groupId()),
+                    services,
+                    remoteHost,
+                    () -> forget(key),
+                    GroupRefusal::ofStore);
             slot = new Slot(
                     sessionState,
                     sessionState

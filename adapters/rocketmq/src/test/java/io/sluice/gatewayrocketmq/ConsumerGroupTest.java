@@ -1,0 +1,147 @@
+package io.sluice.gatewayrocketmq;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.junit.jupiter.api.Test;
+
+/** The members, locks and offsets of a group. Its clients use the nodes 0 and 2, and node 1 coordinates at first. */
+class ConsumerGroupTest {
+    private static final String NO_NODE = "9";
+
+    private final RocketRig rig = new RocketRig(new AdapterRig());
+    private final RocketRig.Client a = rig.connect(0);
+    private final RocketRig.Client b = rig.connect(2);
+
+    private static List<Object> members(RocketRig.Client client) {
+        RemotingCommand list = client.ask(RequestCode.GET_CONSUMER_LIST_BY_GROUP, "");
+        return new JsonObject(new String(list.getBody(), UTF_8))
+                .getJsonArray("consumerIdList").stream().toList();
+    }
+
+    private static String lockBody(String id) {
+        return JsonObject.of(
+                        "consumerGroup",
+                        "g",
+                        "clientId",
+                        id,
+                        "mqSet",
+                        JsonArray.of(JsonObject.of("topic", "t", "queueId", 0)))
+                .encode();
+    }
+
+    private static boolean locks(RocketRig.Client client, String id) {
+        return new String(client.ask(RequestCode.LOCK_BATCH_MQ, lockBody(id)).getBody(), UTF_8).contains("queueId");
+    }
+
+    private static String offset(RocketRig.Client client, String... fields) {
+        RemotingCommand response = client.ask(RequestCode.QUERY_CONSUMER_OFFSET, "", fields);
+        return response.getCode() == 22 ? "none" : response.getExtFields().get("offset");
+    }
+
+    private static int notifications(RocketRig.Client client) {
+        assertThat(client.response(0)).isNull();
+        return client.notifications;
+    }
+
+    @Test
+    void membersOfAnyNodeAreNotifiedAndEndWithTheirSockets() {
+        a.heartbeat("a", "TAG", "*");
+        rig.node.passEverywhere(100);
+        int before = notifications(a);
+        b.heartbeat("b", "TAG", "*");
+        rig.node.passEverywhere(100);
+        assertThat(members(a)).containsExactly("a", "b");
+        b.socket.close();
+        rig.node.passEverywhere(100);
+        assertThat(members(a)).containsExactly("a");
+        assertThat(notifications(a)).isEqualTo(before + 2);
+    }
+
+    @Test
+    void aNewCoordinatorHasAllMembersAtOnceAndNoneGivesAPartialList() {
+        a.heartbeat("a", "TAG", "*");
+        b.heartbeat("b", "TAG", "*");
+        rig.coordinator = NO_NODE;
+        assertThat(a.ask(RequestCode.GET_CONSUMER_LIST_BY_GROUP, "").getCode()).isEqualTo(14);
+        rig.coordinator = "0";
+        assertThat(members(a)).containsExactly("a", "b");
+    }
+
+    @Test
+    void aMemberThatMovesKeepsItsPlaceAndASilentOneEnds() {
+        a.heartbeat("a", "TAG", "*");
+        b.heartbeat("a", "TAG", "*");
+        a.socket.close();
+        rig.node.passEverywhere(100_000);
+        assertThat(members(b)).containsExactly("a");
+        rig.node.passEverywhere(30_000);
+        assertThat(b.ask(RequestCode.GET_CONSUMER_LIST_BY_GROUP, "").getRemark())
+                .contains("no members");
+    }
+
+    @Test
+    void aNewGroupBeginsAtZeroWhileTheFirstMessageIsRetained() {
+        rig.node.admin.makeQueue("signed/short", Map.of("form", "stream", "maxMessages", 1L));
+        a.send("first", "topic=short");
+        assertThat(List.of(offset(a, "topic=short"), offset(a, "topic=short", "setZeroIfNotFound=false")))
+                .containsExactly("0", "none");
+        a.send("second", "topic=short");
+        assertThat(offset(a, "topic=short")).isEqualTo("none");
+    }
+
+    @Test
+    void aQueryThatCannotBeAnsweredClosesTheConnectionAndKeepsTheMember() {
+        a.heartbeat("a", "TAG", "*");
+        rig.coordinator = NO_NODE;
+        int query = a.begin(RequestCode.QUERY_CONSUMER_OFFSET, "");
+        rig.node.passEverywhere(4_500);
+        assertThat(a.response(query)).isNull();
+        assertThat(a.socket.isClosedByNode()).isTrue();
+        a.socket.close();
+        rig.coordinator = "1";
+        assertThat(members(b)).containsExactly("a");
+        int forbidden = b.begin(RequestCode.QUERY_CONSUMER_OFFSET, "", "topic=secret");
+        assertThat(b.response(forbidden)).isNull();
+        assertThat(b.socket.isClosedByNode()).isTrue();
+    }
+
+    @Test
+    void aLockLastsAMinuteAfterAFailover() {
+        assertThat(List.of(locks(a, "a"), locks(b, "b"))).containsExactly(true, false);
+        rig.node.passEverywhere(20_000);
+        rig.coordinator = "2";
+        assertThat(locks(b, "b")).isFalse();
+        rig.node.passEverywhere(59_000);
+        assertThat(locks(b, "b")).isFalse();
+        rig.node.passEverywhere(2_000);
+        assertThat(locks(b, "b")).isTrue();
+    }
+
+    @Test
+    void theCommitInsideAPullPrecedesTheUnlock() {
+        assertThat(locks(a, "a")).isTrue();
+        a.beginPull(0, "sysFlag=3", "commitOffset=5");
+        a.ask(RequestCode.UNLOCK_BATCH_MQ, lockBody("a"));
+        assertThat(locks(b, "b")).isTrue();
+        assertThat(offset(b)).isEqualTo("5");
+    }
+
+    @Test
+    void theLastCommitOfAClientThatLeavesOutlastsAFailover() {
+        rig.coordinator = NO_NODE;
+        a.oneWay = true;
+        a.socket.sendAndClose(a.encode(RequestCode.UPDATE_CONSUMER_OFFSET, new byte[0], "commitOffset=9"));
+        rig.node.passEverywhere(3_000);
+        rig.coordinator = "2";
+        rig.node.passEverywhere(2_000);
+        assertThat(offset(b)).isEqualTo("9");
+    }
+}

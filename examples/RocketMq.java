@@ -1,0 +1,37 @@
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CountDownLatch;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+
+/** RocketMQ's Java client. Arguments: HOST:PORT ACCESS_KEY_ID SECRET. */
+public final class RocketMq {
+    public static void main(String[] args) throws Exception {
+        AclClientRPCHook login = new AclClientRPCHook(new SessionCredentials(args[1], args[2]));
+
+        DefaultMQProducer producer = new DefaultMQProducer("shop", login);
+        producer.setNamesrvAddr(args[0]);
+        producer.setSendMsgTimeout(10_000); // The first send also creates the topic.
+        producer.start();
+        producer.send(new Message("Placed", "order 4711".getBytes(StandardCharsets.UTF_8)));
+        producer.shutdown();
+
+        CountDownLatch received = new CountDownLatch(1);
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("billing", login);
+        consumer.setNamesrvAddr(args[0]);
+        consumer.setAwaitTerminationMillisWhenShutdown(5_000); // The last offset is committed before the end.
+        consumer.subscribe("Placed", "*");
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            System.out.println("received " + new String(messages.get(0).getBody(), StandardCharsets.UTF_8));
+            received.countDown();
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        });
+        consumer.start();
+        received.await();
+        consumer.shutdown();
+    }
+}
