@@ -270,7 +270,7 @@
     <tests.simulation>${tests.seeded},${tests.replays},**/*HeapTest.java</tests.simulation>
     <tests.architecture>io/sluice/architecture/*Test.java</tests.architecture>
     <tests.protocols>
-      io/sluice/protocols/*IT.java,io/sluice/protocols/**/*IT.java,io/sluice/sqs/*IT.java,io/sluice/rocketmqtests/*IT.java
+      io/sluice/protocols/*IT.java,io/sluice/protocols/**/*IT.java,io/sluice/sqs/*IT.java,**/rocketmqtests/*IT.java
     </tests.protocols>
     <tests.browser>io/sluice/browser/*IT.java</tests.browser>
     <tests.system>io/sluice/systemtests/*IT.java</tests.system>

@@ -4,7 +4,8 @@
 {{- if eq (int .Values.replicas) 2 }}
 {{- fail "replicas: neither of two nodes could continue without the other; give 1, or 3 or more" }}
 {{- end }}
-{{- $sections := "^(node|gateway|admin|cluster|log|groups|sqs|amqp|mqtt|kafka|rocketmq|format0|metrics|tracing|logging)\\." }}
+{{- $names := "node|gateway|admin|cluster|log|groups|sqs|amqp|mqtt|kafka|rocketmq|format0|metrics|tracing|logging" }}
+{{- $sections := printf "^(%s)\\." $names }}
 {{- range $name, $_ := .Values.settings }}
 {{- if regexMatch $sections $name }}
 {{- $variable := regexReplaceAll "([a-z0-9])([A-Z])" $name "${1}_${2}" | replace "." "_" | upper }}

@@ -108,7 +108,8 @@ final class Requests {
         if (!isSigned) {
             throw Declined.of(
                     ErrorCode.FORBIDDEN,
-                    "the signature is wrong, or is not of the key that opened the connection: give each key its own instanceName");
+                    "the signature is wrong, or is not of the key that opened the connection:"
+                            + " give each key its own instanceName");
         } else if (openCount >= MAX_OPEN_REQUESTS) {
             throw Declined.of(
                     ErrorCode.THROTTLED,
@@ -160,7 +161,8 @@ final class Requests {
                 throw new Declined(
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
                         "Sluice does not serve request " + request.code()
-                                + ": use its admin API for administration and message queries, and neither POP nor replies");
+                                + ": use its admin API for administration and message queries,"
+                                + " and neither POP nor replies");
         };
     }
 

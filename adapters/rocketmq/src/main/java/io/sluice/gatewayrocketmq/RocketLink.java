@@ -229,8 +229,8 @@ final class RocketLink extends WiredClient {
         requests.stored().onComplete(done -> gateway.atEndOfTurn(this::finish));
         gateway.after(MAX_DRAIN_MS, () -> {
             if (!gateway.hasEnded()) {
-                report(
-                        "a client left, and its last messages waited too long: raise the publish rate, or wait for responses");
+                report("a client left, and its last messages waited too long:"
+                        + " raise the publish rate, or wait for responses");
             }
             finish();
         });

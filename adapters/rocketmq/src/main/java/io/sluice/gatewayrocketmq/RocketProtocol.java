@@ -12,7 +12,7 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** RocketMQ's Remoting protocol over TCP. Without endpoints, it only coordinates consumer groups. Safe for any thread. */
+/** RocketMQ's Remoting protocol. Without endpoints, it only coordinates consumer groups. Safe for any thread. */
 public final class RocketProtocol implements GatewayProtocol {
     static final String NAME = "rocketmq";
 

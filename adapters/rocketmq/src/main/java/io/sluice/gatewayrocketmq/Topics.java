@@ -208,7 +208,7 @@ final class Topics {
         return isRetry(name) || name.startsWith(DEAD_LETTER_PREFIX) ? 1 : NEW_PARTITIONS;
     }
 
-    /** Clients ask for a missing topic again and again, so a full quota is found without an entry in the control log. */
+    /** Clients ask for a missing topic again and again, so a full quota is found without logging. */
     private Future<Verdict> create(String name) {
         if (find(name) != null) {
             return Future.succeededFuture(Verdict.ADMITTED);
@@ -251,8 +251,8 @@ final class Topics {
     }
 
     /**
-     * Serves GET_ROUTEINFO_BY_TOPIC. A retry topic has a route before it exists, so only groups whose consumers fail use
-     * up a queue. A topic whose creation is slow gets its route early, since sends wait for it.
+     * Serves GET_ROUTEINFO_BY_TOPIC. A retry topic has a route before it exists, so only groups with failures use up
+     * a queue. A topic whose creation is slow gets its route early, since sends wait for it.
      */
     Future<Response> route(String name) {
         if (name.equals(TEMPLATE)

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Ends the half messages of one connection's producers, and asks these producers about the overdue ones. END_TRANSACTION
+ * Ends the half messages of one connection's producers, and asks them about the overdue ones. END_TRANSACTION
  * has no response, so a decision may be lost, and only such a check recovers it.
  *
  * <p>A heartbeat does not say which producers are transactional. So each producer group is checked at each heartbeat,
@@ -146,7 +146,7 @@ final class Transactions {
         return Optional.ofNullable(owners.get(name));
     }
 
-    /** Sends CHECK_TRANSACTION_STATE. A message that Sluice's own client has prepared has no position, and is left out. */
+    /** Sends CHECK_TRANSACTION_STATE. Leaves out a message of Sluice's own clients, which has no position. */
     private void ask(DeferredPage.Item item) {
         Deferral deferral = item.deferral();
         Topic topic = topics.streamOf(item.queue());
@@ -203,7 +203,8 @@ final class Transactions {
                     if (outcome == (wish == COMMIT ? DeferralOutcome.ROLLED_BACK : DeferralOutcome.COMMITTED)) {
                         throw new Declined(
                                 ResponseCode.ILLEGAL_OPERATION,
-                                "a transaction was both committed and rolled back, and the first decision holds: let checkLocalTransaction return UNKNOW while a transaction runs");
+                                "a transaction was both committed and rolled back, and the first decision holds:"
+                                        + " let checkLocalTransaction return UNKNOW while a transaction runs");
                     }
                     return Response.OK;
                 });

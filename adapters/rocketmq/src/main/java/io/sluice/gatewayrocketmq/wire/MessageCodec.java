@@ -11,7 +11,7 @@ import java.util.zip.CRC32;
 /**
  * Encodes the messages that one broker address delivers, and their ids. Immutable.
  *
- * @param storeHost the broker's IPv4 address and port. It is 0 for any other address, because some clients connect to it
+ * @param storeHost the broker's IPv4 address and port. Otherwise 0, because some clients connect to it
  */
 public record MessageCodec(long storeHost) {
     private static final int MAGIC = 0xDAA320A7;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the three requests that send messages. Two of them name their fields by letters. It throws {@link Declined}. */
+/** Reads the three requests that send messages. Two name their fields by letters. It throws {@link Declined}. */
 public record SendRequest(Command command) {
     public static final int MAX_BATCH_COUNT = 10_000;
 
