@@ -71,8 +71,7 @@ final class Groups {
                 link.loop.node.coordinators(),
                 link.loop.services,
                 new GroupChannel.Address(topics.tenantId(), topics.home, group, link.wire.remoteHost()),
-                () -> link.tell(
-                        RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group), Response.NO_BODY));
+                () -> link.tell(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group), new byte[0]));
         use = new Use(channel, new HashMap<>(2), link.core.heap().part(GROUP_HEAP_BYTES));
         uses.put(group, use);
         return use;

@@ -10,7 +10,6 @@ import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.Position;
-import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
 import io.sluice.protocol.MessageFormat;
@@ -37,7 +36,7 @@ final class PulledMessages implements StreamReader.Sink {
     final List<Pulled> found = new ArrayList<>();
 
     /** The found messages as a pull delivers them. It is empty without a codec. */
-    byte[] encoded = Response.NO_BODY;
+    byte[] encoded = new byte[0];
 
     private final Peer peer;
     private final Wanted wanted;

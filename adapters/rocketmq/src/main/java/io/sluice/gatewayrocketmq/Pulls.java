@@ -146,7 +146,7 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
     }
 
     private static Response response(ResponseCode code, Place place, long nextOffset) {
-        return new Response(code, "", fields(place, nextOffset), Response.NO_BODY, Reservation.NONE);
+        return new Response(code, "", fields(place, nextOffset), new byte[0], Reservation.NONE);
     }
 
     private static Map<String, String> fields(Place place, long nextOffset) {

@@ -35,7 +35,7 @@ public record Command(
 
     /** Returns what a response needs of this request, so that an open request does not keep the rest in memory. */
     public Command head() {
-        return new Command(code, version, opaque, flag, binary, "", Map.of(), Response.NO_BODY);
+        return new Command(code, version, opaque, flag, binary, "", Map.of(), new byte[0]);
     }
 
     public String text(String name) {

@@ -10,7 +10,8 @@ import java.util.Map;
  * @param room covers what compressed messages in the body have grown to
  */
 public record Response(ResponseCode code, String remark, Map<String, String> fields, byte[] body, Reservation room) {
-    public static final byte[] NO_BODY = {};
+    private static final byte[] NO_BODY = {};
+
     public static final Response OK = of(Map.of());
 
     public static Response of(Map<String, String> fields) {
