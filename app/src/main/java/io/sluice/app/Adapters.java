@@ -12,6 +12,7 @@ import io.sluice.gatewayamqp091.RabbitProtocol;
 import io.sluice.gatewayeventbus.EventBusProtocol;
 import io.sluice.gatewaykafka.KafkaProtocol;
 import io.sluice.gatewaymqtt.MqttProtocol;
+import io.sluice.gatewayrocketmq.RocketProtocol;
 import io.sluice.gatewaysqs.SqsProtocol;
 import io.sluice.metrics.Meters;
 import io.sluice.queuegroups.api.ClusterClock;
@@ -29,7 +30,7 @@ record Adapters(
         Meters meters,
         EventBus bus) {
 
-    /** Those that are switched on. */
+    /** Those that are switched on, and RocketMQ's, which coordinates consumer groups also without a port. */
     List<GatewayProtocol> protocols(AdapterPorts ports) {
         List<GatewayProtocol> all = new ArrayList<>();
         all.add(new SqsProtocol(
@@ -44,7 +45,10 @@ record Adapters(
         config.format0()
                 .portNumber()
                 .ifPresent(port -> all.add(Gateway.binary(Format0Dialect.at(port, cluster::format0Addresses))));
-        return all.stream().filter(protocol -> !protocol.endpoints().isEmpty()).toList();
+        return all.stream()
+                .filter(protocol -> protocol instanceof RocketProtocol
+                        || !protocol.endpoints().isEmpty())
+                .toList();
     }
 
     /** The switch has no default, so a protocol without an adapter does not compile. */
@@ -58,6 +62,13 @@ record Adapters(
                 List.of(new MqttProtocol(
                         ports.tcpAndWebSocket(protocol), tenants.directory(), tenants.queueAdmin(), clock::nowMs));
             case KAFKA -> List.of(kafka(ports));
+            case ROCKETMQ ->
+                List.of(new RocketProtocol(
+                        ports.tcp(protocol),
+                        tenants.directory(),
+                        tenants.queueAdmin(),
+                        cluster.forRocketmq(config, bus),
+                        clock::nowMs));
         };
     }
 

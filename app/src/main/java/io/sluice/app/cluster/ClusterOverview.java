@@ -8,6 +8,7 @@ import io.sluice.config.SluiceConfig;
 import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
 import io.sluice.gatewaykafka.spi.NodeBus;
+import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -239,6 +240,11 @@ public final class ClusterOverview implements ClusterView {
         BrokerReports brokers = new BrokerReports(config, selfId, reports);
         return new ReportedCluster(
                 config.cluster().name(), selfId, () -> brokers.of(map.get()), version, System::nanoTime);
+    }
+
+    /** The cluster as RocketMQ's adapter needs it. */
+    public RocketCluster forRocketmq(SluiceConfig config, EventBus bus) {
+        return new ReportedRocketCluster(config, reports, bus);
     }
 
     /** The way of Kafka's adapter to those of other nodes. */
