@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
             SqsBench.class,
             RabbitBench.class,
             KafkaBench.class,
+            RocketMqBench.class,
             MqttBench.class,
             AdaptersBench.class,
             JmsBench.class,

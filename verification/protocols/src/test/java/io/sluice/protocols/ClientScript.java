@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +60,29 @@ public final class ClientScript implements AutoCloseable {
                                 "-uB",
                                 SCRIPTS.resolve(script).toString()),
                         arguments);
+    }
+
+    /** A Java program of one file. @param peer whose jars {@code build/tools.sh} installs, such as {@code rocketmq} */
+    public static ClientScript java(
+            Account account, String peer, List<String> options, String script, List<String> arguments)
+            throws IOException {
+        Path jars = Path.of("../../target", peer).toAbsolutePath();
+        assumeTrue(Files.isDirectory(jars), "not tested: build/tools.sh has not installed the jars of " + peer);
+        ClientScript client = new ClientScript();
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Duser.home=" + client.folder));
+        command.addAll(options);
+        command.addAll(List.of(
+                "--source",
+                "17",
+                "-cp",
+                jars.resolve("*").toString(),
+                SCRIPTS.resolve(script).toString()));
+        return client.start(account, command, arguments.toArray(String[]::new));
     }
 
     /** A program in {@code /usr/bin}. */

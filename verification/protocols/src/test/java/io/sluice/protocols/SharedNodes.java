@@ -25,6 +25,9 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
     /** The one address of Kafka's TLS port in the cluster. */
     public static final TcpBalancer BALANCER = new TcpBalancer();
 
+    /** The same for RocketMQ's TLS port. */
+    public static final TcpBalancer ROCKETMQ_BALANCER = new TcpBalancer();
+
     /** Vert.x encrypts each TLS key for a store in memory, with 10,000 rounds by default. */
     private static final List<String> CHEAP_KEY_STORE = List.of("-Dkeystore.pkcs12.keyPbeIterationCount=1");
 
@@ -36,6 +39,7 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                     .withFlags(SPANS.flags())
                     .withFlags(List.of("--amqp-tls-port=0", "--mqtt-tls-port=0", "--gateway-tls-ports=dedicated"))
                     .withFlags(List.of("--kafka-tls-port=0", "--gateway-tls-client-certificates=tcp"))
+                    .withFlags(List.of("--rocketmq-port=0"))
                     .withFlags(NodeTls.flags())
                     .withJvmFlags(CHEAP_KEY_STORE)
                     .withJvmFlags(BufferLeaks.JVM_FLAGS));
@@ -52,6 +56,9 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                         .withFlags(SPANS.flags())
                         .withFlags(
                                 List.of("--kafka-tls-port=0", "--kafka-tls-advertised-address=" + BALANCER.address()))
+                        .withFlags(List.of(
+                                "--rocketmq-tls-port=0",
+                                "--rocketmq-tls-advertised-address=" + ROCKETMQ_BALANCER.address()))
                         .withFlags(List.of("--gateway-tls-ports=dedicated"))
                         .withFlags(NodeTls.flags())
                         .withJvmFlags(CHEAP_KEY_STORE));

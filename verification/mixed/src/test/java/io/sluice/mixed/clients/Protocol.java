@@ -14,7 +14,8 @@ public enum Protocol {
     KAFKA,
     /** Its consumers use {@code group.protocol=consumer}. */
     KAFKA_MEMBER,
-    EVENT_BUS;
+    EVENT_BUS,
+    ROCKETMQ;
 
     public Client connect(Client.Door door, String clientId) throws Exception {
         return switch (this) {
@@ -29,6 +30,7 @@ public enum Protocol {
             case KAFKA -> new KafkaClient(door);
             case KAFKA_MEMBER -> new KafkaClient(door).asMember();
             case EVENT_BUS -> new EventBusClient(door);
+            case ROCKETMQ -> new RocketMqClient(door);
         };
     }
 }

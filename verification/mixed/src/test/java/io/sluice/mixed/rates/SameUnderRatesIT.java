@@ -57,7 +57,7 @@ final class SameUnderRatesIT {
             case BINARY, NAMED, JSON, AMQP_091, AMQP_10, EVENT_BUS -> Means.ALL;
             case MQTT -> Means.NO_NACK;
             case HTTP, SQS -> Means.LEASES;
-            case KAFKA, KAFKA_MEMBER -> Means.OFFSETS;
+            case KAFKA, KAFKA_MEMBER, ROCKETMQ -> Means.OFFSETS;
         };
     }
 

@@ -34,6 +34,7 @@ public final class Nodes implements AutoCloseable {
                 "--amqp-port=0",
                 "--mqtt-port=0",
                 "--kafka-port=0",
+                "--rocketmq-port=0",
                 "--log-consolidate-after-ms=0",
                 "--log-consolidate-runs=2",
                 "--log-shards=" + SHARD_COUNT,

@@ -4,6 +4,7 @@ import io.sluice.mixed.clients.Client;
 import io.sluice.mixed.clients.KafkaClient;
 import io.sluice.mixed.clients.Protocol;
 import io.sluice.mixed.clients.RabbitClient;
+import io.sluice.mixed.clients.RocketMqClient;
 import io.sluice.mixed.clients.SqsHttpClient;
 import io.sluice.mixed.judge.Judge.Effect;
 import io.sluice.mixed.run.Operation;
@@ -43,7 +44,9 @@ final class AdapterRows {
     }
 
     static List<Row> rows() {
-        return Stream.of(rabbit(), kafka(), sqs()).flatMap(List::stream).toList();
+        return Stream.of(rabbit(), kafka(), sqs(), rocketMq())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** The request names the queue whose messages it drops. */
@@ -122,6 +125,16 @@ final class AdapterRows {
                     .leads(operation, operation.target().sibling("x"), operation.target());
         }
         return Result.doneIf(done);
+    }
+
+    private static List<Row> rocketMq() {
+        return List.of(row(
+                "rocketMqRoute",
+                6,
+                Protocol.ROCKETMQ,
+                NONE,
+                (RocketMqClient client, Stage stage, Operation operation) ->
+                        Result.doneIf(client.queueCount(operation.target()) > 0)));
     }
 
     private static List<Row> kafka() {

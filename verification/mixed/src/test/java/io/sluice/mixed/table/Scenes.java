@@ -287,10 +287,10 @@ final class Scenes {
         return scene(
                 purged(dice.target().queue()),
                 byApp("kafkaCreateTopic"),
-                drawn("publish").with("protocol", "KAFKA"),
+                drawn("publish").with("protocol", dice.any("KAFKA", "KAFKA", "ROCKETMQ")),
                 drawn("publish"),
                 drawn("consume")
-                        .with("protocol", dice.any("KAFKA", "KAFKA_MEMBER"))
+                        .with("protocol", dice.any("KAFKA", "KAFKA_MEMBER", "ROCKETMQ"))
                         .with("slot", 0),
                 drawn("settle").with("slot", 0),
                 oneOf("kafkaAddPartitions", "kafkaConfigure", "kafkaDeleteRecords", "kafkaDeleteTopic", "patchQueue"));
