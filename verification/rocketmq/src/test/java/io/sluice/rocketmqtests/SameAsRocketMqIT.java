@@ -1,9 +1,10 @@
-package io.sluice.rocketmqtests.scripts;
+package io.sluice.rocketmqtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.testkit.SluiceExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,17 +19,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.acl.common.AclClientRPCHook;
-import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Seeded scripts get from a tenant of the default plan what they get from RocketMQ. */
 @Timeout(600)
 final class SameAsRocketMqIT {
+    @RegisterExtension
+    static final SluiceExtension NODE = SluiceExtension.nodes(1, spec -> spec.withFlags(List.of("--rocketmq-port=0")));
+
     private static final Path TRANSCRIPTS = Path.of("target", "rocketmq-scripts");
 
     private static final List<Difference> DIFFERENCES = List.of();
@@ -52,10 +55,14 @@ final class SameAsRocketMqIT {
         LongStream.range(first, first + Integer.getInteger("sluice.test.seeds", 1))
                 .forEach(this::addSeed);
         try (HomeRocketMq peer = new HomeRocketMq(directory)) {
-            RPCHook signer = new AclClientRPCHook(new SessionCredentials("a", "b"));
+            RocketAccess access = RocketAccess.make(NODE.cluster(), "scripts");
+            RPCHook signer = access.hook();
+            // Sluice creates a topic when a client asks for its route.
+            Map<String, Future<List<String>>> ours =
+                    playAll(new ScriptedBroker("sluice", access.address(), signer, (topic, queueCount) -> {}));
             Map<String, Future<List<String>>> theirs =
                     playAll(new ScriptedBroker("rocketmq", peer.awaitAddress(), signer, peer::createTopic));
-            Map<String, Future<List<String>>> ours = theirs;
+
             assertAll(scripts.keySet().stream()
                     .map(name -> () ->
                             compare(name, theirs.get(name).get(), ours.get(name).get())));

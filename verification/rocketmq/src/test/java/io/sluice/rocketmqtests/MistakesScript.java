@@ -1,4 +1,4 @@
-package io.sluice.rocketmqtests.scripts;
+package io.sluice.rocketmqtests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

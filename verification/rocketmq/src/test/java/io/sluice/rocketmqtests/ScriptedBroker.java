@@ -1,4 +1,4 @@
-package io.sluice.rocketmqtests.scripts;
+package io.sluice.rocketmqtests;
 
 import java.io.IOException;
 import org.apache.rocketmq.remoting.RPCHook;

@@ -1,4 +1,4 @@
-package io.sluice.rocketmqtests.scripts;
+package io.sluice.rocketmqtests;
 
 import java.util.ArrayList;
 import java.util.HashMap;

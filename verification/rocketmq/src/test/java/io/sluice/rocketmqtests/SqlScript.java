@@ -1,4 +1,4 @@
-package io.sluice.rocketmqtests.scripts;
+package io.sluice.rocketmqtests;
 
 import java.util.List;
 import java.util.Random;
