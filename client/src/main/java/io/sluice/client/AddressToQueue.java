@@ -59,6 +59,7 @@ final class AddressToQueue {
                     .writes()
                     .add(
                             VertxBodies.encode(sent.body(), sent.headers()),
+                            null,
                             (sequence, rejection) -> loop.run(() -> {
                                 if (rejection != null) {
                                     refuse(request, rejection.code(), rejection.reason());

@@ -43,9 +43,11 @@ public record Partitioner(int count, String orderHeader, String idHeader, String
      * and gets its own partition afterwards.
      */
     public int partition(ByteBuffer messages, int position) {
-        if (Deferral.isIn(messages, position)) {
-            return 0;
-        }
+        return Deferral.isIn(messages, position) ? 0 : finalPartition(messages, position);
+    }
+
+    /** The same, without regard to a deferral. */
+    public int finalPartition(ByteBuffer messages, int position) {
         int keyAt = position + MessageFormat.FIXED_BYTES;
         boolean keyed = (MessageFormat.flags(messages, position) & MessageFormat.HAS_KEY) != 0;
         if (orderHeader.isEmpty() && keyed && messages.getChar(keyAt) > 0) {

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.queue.deferred.PreparedMessages;
 import io.sluice.queuegroups.machine.queue.deferred.QueueDeferrals;
 import io.sluice.queuegroups.machine.queue.deferred.WaitingMessage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -65,13 +66,16 @@ public final class DeferredQueries {
                         : waiting.prepared().page(query.after(), max));
     }
 
+    /** Returns the longest overdue messages of all queues. */
     private static List<Found> overdue(Queues queues, long owner, long nowMs, int max) {
         List<Found> found = new ArrayList<>();
         queues.deferred().forEach((waiting, queueId) -> {
-            List<WaitingMessage> overdue = waiting.prepared().overdue(owner, nowMs, max - found.size());
+            List<WaitingMessage> overdue = waiting.prepared().overdue(owner, nowMs, max);
             Queue queue = overdue.isEmpty() ? null : queues.find(queueId);
             if (queue != null) {
                 found.addAll(of(queue, overdue));
+                found.sort(Comparator.comparingLong(each -> each.message.run().readyMs()));
+                found.subList(Math.min(max, found.size()), found.size()).clear();
             }
         });
         return found;

@@ -225,4 +225,61 @@ class DeferredMessagesTest extends DeferringRig {
         assertThat(group.drain(30, SettleCommand.Outcome.ACK))
                 .containsExactlyElementsOf(conflict ? List.of(3L, 1L, 1L) : List.of(3L, 1L));
     }
+
+    @Test
+    void aFullPartitionHoldsUpNoOtherAndItsPurgeDropsOnlyItsOwnMessages() {
+        define(Map.of("maxMessages", 1));
+        for (long number : new long[] {0, 3, 1}) {
+            schedule(QUEUE, number, 10);
+        }
+        schedule(QUEUE, 2, 20);
+        after(10);
+        assertThat(stored()).isEqualTo("[[0], [1], []]");
+        group.pass(10);
+        shards.apply(new PurgeQueueCommand(1_000, QUEUE, false)
+                .forGroup(TENANT, GROUP)
+                .forPartitionZero());
+        after(0);
+        assertThat(stored()).isEqualTo("[[], [1], [2]]");
+    }
+
+    @Test
+    void aMessageFollowsAddedPartitions() {
+        define(Map.of("partitions", 2));
+        for (long number = 0; number < 3; number++) {
+            schedule(QUEUE, number, 10);
+        }
+        define(Map.of());
+        group.pass(10);
+        shards.apply(new PurgeQueueCommand(1_000, QUEUE, false)
+                .forGroup(TENANT, GROUP)
+                .forPartitionZero());
+        forward();
+        forward();
+        assertThat(stored()).isEqualTo("[[0], [1], [2]]");
+    }
+
+    @Test
+    void aLateCheckSparesANewerMessageAndNoQueueTakesAllChecks() {
+        prepare(OTHER, 1, "shop");
+        group.pass(Deferral.DEFAULT_CHECK_AFTER_MS);
+        CheckPreparedCommand late = checking("key", "shop");
+        assertThat(response(deciding(OTHER, 1, ROLL_BACK)) & DecideCommand.UNCHANGED)
+                .isZero();
+        assertThat(response(deciding(OTHER, 1, ROLL_BACK)) & DecideCommand.UNCHANGED)
+                .isPositive();
+        prepare(OTHER, 1, "shop");
+        assertThat(response(late)).isZero();
+
+        group.pass(1);
+        for (long number = 10; number < 25; number++) {
+            prepare(QUEUE, number, "shop");
+        }
+        group.pass(Deferral.DEFAULT_CHECK_AFTER_MS);
+        assertThat(checking("key", "shop").messages())
+                .hasSize(10)
+                .first()
+                .extracting("id")
+                .isEqualTo("m1");
+    }
 }

@@ -59,8 +59,8 @@ public final class DeferredSession {
     }
 
     /**
-     * See {@link Operations#decide}. A decision costs as much as an ack, since each message gets one. One for an unknown
-     * id costs an operation.
+     * See {@link Operations#decide}. A decision costs as much as an ack, since each message gets one. One that
+     * changes nothing costs an operation.
      */
     public Future<DeferralOutcome> decide(String address, String id, Decision decision) {
         requireName("id", id);
@@ -71,8 +71,9 @@ public final class DeferredSession {
         return send(scope.route(queue), command, TextHeap.bytes(id))
                 .recover(
                         cause -> Future.failedFuture(cause instanceof Refusal refusal ? queue.explain(refusal) : cause))
-                .map(DecideCommand::outcomeOf)
-                .onSuccess(outcome -> scope.flow.operations.charge(outcome == DeferralOutcome.UNKNOWN ? 1 : 0));
+                .andThen(result -> scope.flow.operations.charge(
+                        result.failed() || (result.result() & DecideCommand.UNCHANGED) != 0 ? 1 : 0))
+                .map(DecideCommand::outcomeOf);
     }
 
     /** See {@link Operations#listDeferred}. */

@@ -7,13 +7,16 @@ import io.sluice.queuegroups.api.CommandType;
 
 /**
  * Cancels a scheduled message of a home group, or commits or rolls back a prepared one. The response is a number, as for
- * a redrive: the ordinal of a {@link DeferralOutcome}.
+ * a redrive: the ordinal of a {@link DeferralOutcome}, plus {@link #UNCHANGED}.
  *
  * <p>Layout 6: {@code u64 queueId, u8 decision, u64 requestId, string id}.
  *
- * @param requestId random, and the same in each repeat. So a late repeat spares a newer message with the same id
+ * @param requestId random, and the same in each repeat. Once it has decided a message, it spares later ones
  */
 public record DecideCommand(long queueId, Decision decision, String id, long requestId) implements Payload {
+    /** The bit of the response that is set if the command has decided no message. */
+    public static final long UNCHANGED = 1 << 8;
+
     @Override
     public CommandType type() {
         return CommandType.DECIDE;
@@ -31,7 +34,7 @@ public record DecideCommand(long queueId, Decision decision, String id, long req
 
     /** Decodes the response. */
     public static DeferralOutcome outcomeOf(long response) {
-        return DeferralOutcome.values()[(int) response];
+        return DeferralOutcome.values()[(int) (response & ~UNCHANGED)];
     }
 
     public static DecideCommand read(PayloadReader in) {

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.group;
 
 import io.sluice.protocol.Deferral;
+import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageValidator;
@@ -39,7 +40,7 @@ record DeferredCommands(GroupContext context, Queues queues) {
             outcomes.rejectNext(rejection.code, rejection.message);
         } else if (queues.deferred()
                 .getOrCreate(queue.definition().queueId())
-                .add(single.run(), deferral, outcomes.keyName())) {
+                .add(DeferredRuns.of(single, entry, deferral, queue.definition()), deferral, outcomes.keyName())) {
             outcomes.confirm(1);
             queue.totals().markUsed();
             queues.scheduler().touch(queue);
@@ -90,9 +91,10 @@ record DeferredCommands(GroupContext context, Queues queues) {
         if (queue == null) {
             context.fail(command, ErrorCode.NOT_FOUND, RefusalCause.NO_QUEUE.text());
         } else {
-            respond(
-                    command,
-                    queues.deferred().decide(queue.definition(), decide).ordinal());
+            long before = queues.deferred().count(decide.queueId());
+            DeferralOutcome outcome = queues.deferred().decide(queue.definition(), decide);
+            boolean unchanged = queues.deferred().count(decide.queueId()) == before;
+            respond(command, outcome.ordinal() | (unchanged ? DecideCommand.UNCHANGED : 0));
             queues.scheduler().touch(queue);
         }
     }

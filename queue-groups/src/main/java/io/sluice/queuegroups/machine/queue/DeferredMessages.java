@@ -110,11 +110,11 @@ public final class DeferredMessages {
         }
     }
 
-    /** A message without a partition gets one when it leaves the outbox, so it follows added partitions. */
+    /** Each partition has its own outbox, so a full one does not hold up the others. */
     private void release(QueueDefinition queue, Run waiting) {
         Run run = DeferredRuns.released(waiting, context.nowMs());
-        int partition = DeferredRuns.partitionIn(waiting);
-        if (partition == Partitioner.ANY || partition >= queue.partitions()) {
+        int partition = DeferredRuns.partitionIn(waiting, queue.partitions());
+        if (partition == Partitioner.ANY) {
             outboxes.park(queue.queueId(), run);
         } else if (partition == 0) {
             outboxes.add(context.groupId(), OutboxId.forFirstPartition(queue.queueId()), run);

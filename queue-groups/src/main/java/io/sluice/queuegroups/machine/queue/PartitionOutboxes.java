@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.OverflowPolicy;
@@ -291,6 +292,17 @@ public final class PartitionOutboxes {
     /** Drops the messages that wait for the partitions of a queue, and returns their number. */
     public long drop(QueueDefinition queue, PendingReleases releases) {
         return ids(queue).map(id -> outboxes.drop(id, releases)).sum();
+    }
+
+    /** Returns whether the queue's parked messages may belong to any partition, so a purge of partition 0 leaves them. */
+    boolean parksForAll(QueueDefinition queue) {
+        return isHomeGroup && queue.partitions() > 1 && context.shard().has(FormatFeature.DEFERRED_MESSAGES);
+    }
+
+    /** Drops the parked and deferred messages that wait in outboxes for this partition, and returns their number. */
+    long dropOwn(QueueDefinition queue, PendingReleases releases) {
+        return firstPartitionIds(queue).map(id -> outboxes.drop(id, releases)).sum()
+                + (parksForAll(queue) ? 0 : outboxes.dropParked(queue.queueId(), releases));
     }
 
     private LongStream ids(QueueDefinition queue) {

@@ -388,6 +388,9 @@ public final class Queues {
     public void purge(Queue queue, PendingReleases releases) {
         queue.totals().countDropped(partitions.drop(queue.definition(), releases), DropReason.PURGED);
         queue.totals().countDropped(deferred.purge(queue.definition().queueId(), releases), DropReason.PURGED);
+        if (partitions.parksForAll(queue.definition())) {
+            queue.totals().countDropped(outboxes.dropParked(queue.definition().queueId(), releases), DropReason.PURGED);
+        }
         purgePartition(queue, releases);
     }
 
@@ -396,7 +399,7 @@ public final class Queues {
         queue.purge(releases);
         queue.totals().countDropped(outboxes.dropDeadLetters(queue.definition(), releases), DropReason.PURGED);
         queue.totals().countDropped(outboxes.drop(queue.definition().queueId(), releases), DropReason.PURGED);
-        queue.totals().countDropped(outboxes.dropParked(queue.definition().queueId(), releases), DropReason.PURGED);
+        queue.totals().countDropped(partitions.dropOwn(queue.definition(), releases), DropReason.PURGED);
         balanceCounts(queue);
         scheduler.touch(queue);
     }

@@ -2,13 +2,17 @@ package io.sluice.queuegroups.machine.queue.deferred;
 
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.Partitioner;
+import io.sluice.protocol.Partitions;
+import io.sluice.queuegroups.machine.context.QueueDefinition;
+import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.store.Run;
 import java.nio.ByteBuffer;
 
 /**
  * Stores what the machine must know of a deferred message in the fields of its run, which no queue interprets yet. The
  * id itself stays in the log. Its 64-bit hash replaces it, in {@link Run#key} and {@link Run#lane}.
- * {@link Run#priorityLane} has the partition.
+ * {@link Run#priorityLane} has the partition, and above it the number of partitions for which the message's key chose it.
  */
 public final class DeferredRuns {
     private DeferredRuns() {}
@@ -27,10 +31,16 @@ public final class DeferredRuns {
         return ByteBuffer.wrap(MappedNames.sha256(text)).getLong();
     }
 
-    /** Returns the run in which one new message waits. */
-    public static Run of(Run message, Deferral deferral) {
+    /** Returns the run in which one new message waits. Messages that may go to any partition are spread by their ids. */
+    public static Run of(NewRun message, ByteBuffer entry, Deferral deferral, QueueDefinition queue) {
         long hash = hashOf(deferral.id(), deferral.isPrepared());
-        return with(message, message.publishedMs(), hash, deferral.partition());
+        int partition = deferral.partition();
+        if (partition == Partitioner.ANY && queue.partitions() > 1) {
+            int ofKey = Partitioner.of(queue.name(), queue.options()).finalPartition(entry, message.offset());
+            partition = queue.partitions() * Partitions.MAX_COUNT
+                    + (ofKey == Partitioner.ANY ? Math.floorMod(hash, queue.partitions()) : ofKey);
+        }
+        return with(message.run(), message.run().publishedMs(), hash, partition);
     }
 
     /** Returns the message as it enters an outbox now. */
@@ -61,8 +71,15 @@ public final class DeferredRuns {
         return (long) waiting.key() << Integer.SIZE | Integer.toUnsignedLong(waiting.lane());
     }
 
-    /** Returns {@link Deferral#partition}. */
-    public static int partitionIn(Run waiting) {
-        return waiting.priorityLane();
+    /**
+     * Returns the message's partition. Returns {@link Partitioner#ANY} if its key must choose when it leaves its outbox:
+     * if the queue had only one partition, or has another number of them now.
+     */
+    public static int partitionIn(Run waiting, int partitionCount) {
+        int chosenAmong = waiting.priorityLane() / Partitions.MAX_COUNT;
+        int partition = waiting.priorityLane() % Partitions.MAX_COUNT;
+        return (chosenAmong == 0 || chosenAmong == partitionCount) && partition < partitionCount
+                ? partition
+                : Partitioner.ANY;
     }
 }

@@ -111,14 +111,17 @@ public final class PreparedMessages {
     }
 
     /**
-     * Takes the next check of a message, or parks the message if it has had all its checks. Returns whether the caller
+     * Takes the next check of an overdue message, or parks the message if it has had all its checks. Returns whether the caller
      * is to ask the owner.
      *
      * @param checkCount the number of checks that the caller has seen. So only one of several callers gets the check
      */
     public boolean check(long hash, int checkCount, long nowMs) {
         Prepared message = byPosition.find(positionsByHash.get(hash));
-        if (message == null || message.isParked() || message.checkCount != checkCount) {
+        if (message == null
+                || message.isParked()
+                || message.checkCount != checkCount
+                || message.run.readyMs() > nowMs) {
             return false;
         }
         Run later = message.run.withTimes(nowMs + Deferral.CHECK_INTERVAL_MS, Run.NEVER);

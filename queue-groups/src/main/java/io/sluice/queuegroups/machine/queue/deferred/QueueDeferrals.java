@@ -67,10 +67,10 @@ public final class QueueDeferrals {
     /**
      * Stores one new message, and returns true, unless one of its kind waits under its id.
      *
+     * @param run from {@link DeferredRuns#of}
      * @param keyName the API key that has published it
      */
-    public boolean add(Run message, Deferral deferral, String keyName) {
-        Run run = DeferredRuns.of(message, deferral);
+    public boolean add(Run run, Deferral deferral, String keyName) {
         long nowMs = context.nowMs();
         long dueMs = deferral.dueMs(nowMs);
         boolean added = deferral.isPrepared()
