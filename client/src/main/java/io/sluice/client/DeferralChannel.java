@@ -170,6 +170,8 @@ final class DeferralChannel implements Channel {
         return request.outcome;
     }
 
+    // The sets compare futures by identity, which is what is wanted.
+    @SuppressWarnings("CollectionUndefinedEquality")
     private static <T> CompletableFuture<T> track(Set<CompletableFuture<?>> set, CompletableFuture<T> outcome) {
         set.add(outcome);
         var unused = outcome.whenComplete((value, failure) -> set.remove(outcome));

@@ -137,6 +137,11 @@ final class StateHeapTest {
                         WORK,
                         (t, i) -> t.apply(
                                 0, new MoveLinkCursorCommand(new LinkStep(1, i % 100, QUEUE, i / 100, 0, 1, 0)))),
+                kind("producer", 5_000, WORK, (t, i) -> t.apply(i, new OpenProducerCommand("producer" + i, "key"))));
+    }
+
+    static Stream<Arguments> deferrals() {
+        return Stream.of(
                 kind(
                         "scheduled message",
                         25_000,
@@ -147,8 +152,7 @@ final class StateHeapTest {
                         10_000,
                         WORK,
                         (t, i) -> t.defer(Deferral.prepared("order-" + i, "shop", 6_000))),
-                kind("outcome of a decision", 7_000, WORK, StateHeapTest::cancelled),
-                kind("producer", 5_000, WORK, (t, i) -> t.apply(i, new OpenProducerCommand("producer" + i, "key"))));
+                kind("outcome of a decision", 7_000, WORK, StateHeapTest::cancelled));
     }
 
     static Stream<Arguments> transactions() {
@@ -241,7 +245,7 @@ final class StateHeapTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"definitions", "transactions", "subscriptions", "messages"})
+    @MethodSource({"definitions", "deferrals", "transactions", "subscriptions", "messages"})
     void theChargeIsWithinThirtyPercent(
             String name, int count, Map<String, ?> options, ObjIntConsumer<StateHeapTest> make) {
         h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());

@@ -206,6 +206,28 @@ class DeferredMessagesIT {
     }
 
     @Test
+    void aCheckNeedsThePermissionForTheQueueOfTheMessage(Tenant tenant) throws Exception {
+        tenant.createQueue("g/secret");
+        tenant.createQueue("g/q");
+        try (SluiceClient wide = node.connect(tenant.name(), key(tenant, "app", "publish:g/*"))) {
+            for (String queue : List.of("secret", "q")) {
+                wide.publisher("g")
+                        .defer(queue, keyed(queue), Deferral.prepared(queue, "shop", 0))
+                        .get();
+            }
+        }
+        node.local().admin("DELETE", "/v1/tenants/" + tenant.name() + "/keys/app?force=true", "");
+        try (SluiceClient narrow = node.connect(tenant.name(), key(tenant, "app", "publish:g/q"))) {
+            BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+            narrow.checker("g", "shop", message -> {
+                asked.add(message.id());
+                return Verdict.COMMIT;
+            });
+            assertThat(asked.take()).isEqualTo("q");
+        }
+    }
+
+    @Test
     void badInputIsRefusedAlone(Tenant tenant) throws Exception {
         tenant.createQueue("g/q");
         SluiceClient client = tenant.connect();

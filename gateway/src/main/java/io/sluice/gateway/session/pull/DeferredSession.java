@@ -123,7 +123,11 @@ public final class DeferredSession {
                 owner,
                 true);
         return read(home.shard(), query, "there is no queue group " + group)
-                .compose(page -> take(scope.route(home), page.items()));
+                // Logins that share the name of an API key may have different permissions.
+                .map(page -> page.items().stream()
+                        .filter(each -> scope.principal.permissions().mayPublish(group, each.queue()))
+                        .toList())
+                .compose(permitted -> take(scope.route(home), permitted));
     }
 
     /** Returns those of the overdue messages whose check this session has got. */

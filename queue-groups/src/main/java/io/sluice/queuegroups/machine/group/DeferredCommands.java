@@ -6,6 +6,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitioner;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.CheckPreparedCommand;
@@ -85,7 +86,15 @@ record DeferredCommands(GroupContext context, Queues queues) {
         return why == null ? null : new Rejection(why.code(), why.message(queue));
     }
 
-    void decide(CommandReader command) {
+    void apply(CommandReader command) {
+        if (command.type() == CommandType.DECIDE) {
+            decide(command);
+        } else {
+            checkPrepared(command);
+        }
+    }
+
+    private void decide(CommandReader command) {
         DecideCommand decide = DecideCommand.read(command.payload());
         Queue queue = queues.find(decide.queueId());
         if (queue == null) {
@@ -99,7 +108,7 @@ record DeferredCommands(GroupContext context, Queues queues) {
         }
     }
 
-    void checkPrepared(CommandReader command) {
+    private void checkPrepared(CommandReader command) {
         long taken = 0;
         long bit = 1;
         for (CheckPreparedCommand.Overdue each :

@@ -190,11 +190,12 @@ public final class MessageHandlers {
 
         /** Completes once the client's socket has taken the response, or with false if the memory was refused. */
         private Future<Boolean> serve(PageCharge charge) {
-            if (showsContent(request) && !charge.coverRead()) {
+            PageSource source = sources.get();
+            // The id of a deferred message is in the message, so even an operator's list reads the contents.
+            if ((showsContent(request) || source instanceof DeferredRead) && !charge.coverRead()) {
                 return Future.succeededFuture(false);
             }
             MessageSearch search = MessageSearch.of(request);
-            PageSource source = sources.get();
             return source.read()
                     .onFailure(failure -> request.shardFailed(at.group(), failure))
                     .compose(read -> request.offLoop(() -> Optional.ofNullable(charge.select(read, search, limit)))
