@@ -113,12 +113,16 @@ public final class TransactingClient {
     }
 
     public Errors addGroup() {
+        return addGroup("g");
+    }
+
+    public Errors addGroup(String groupId) {
         return Errors.forCode(ask(
                         new AddOffsetsToTxnRequestData()
                                 .setTransactionalId(id)
                                 .setProducerId(producerId)
                                 .setProducerEpoch(epoch)
-                                .setGroupId("g"),
+                                .setGroupId(groupId),
                         AddOffsetsToTxnResponseData.class)
                 .errorCode());
     }

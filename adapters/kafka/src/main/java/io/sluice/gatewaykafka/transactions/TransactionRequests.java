@@ -149,15 +149,16 @@ public final class TransactionRequests {
 
     private static Future<KafkaResponse> addOffsets(KafkaRequest request) {
         RequestFields in = request.body();
-        TransactionStep step = TransactionStep.add(
-                in.string("transactionalId"),
-                readWriter(in),
-                List.of(),
-                ConsumerGroupEntries.clientId(in.string("groupId")));
+        String name = in.string("transactionalId");
+        Writer writer = readWriter(in);
+        String groupId = in.string("groupId");
+        if (!GroupCoordinators.permits(request.client())) {
+            return onlyError(Stepped.refused(KafkaError.GROUP_AUTHORIZATION_FAILED));
+        } else if (groupId.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX)) {
+            return onlyError(Stepped.refused(KafkaError.INVALID_GROUP_ID));
+        }
         return onlyError(
-                GroupCoordinators.permits(request.client())
-                        ? send(request, step)
-                        : Stepped.refused(KafkaError.GROUP_AUTHORIZATION_FAILED));
+                send(request, TransactionStep.add(name, writer, List.of(), ConsumerGroupEntries.clientId(groupId))));
     }
 
     private static Future<KafkaResponse> end(KafkaRequest request) {

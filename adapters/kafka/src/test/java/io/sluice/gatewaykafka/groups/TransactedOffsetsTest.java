@@ -140,4 +140,9 @@ class TransactedOffsetsTest {
         stage(8);
         assertThat(List.of(producer.end(true), member.offset())).containsExactly(Errors.NONE, 8L);
     }
+
+    @Test
+    void aGroupOfRocketMqCannotJoinATransaction() {
+        assertThat(producer.addGroup("%ROCKETMQ%g")).isEqualTo(Errors.INVALID_GROUP_ID);
+    }
 }
