@@ -1,5 +1,6 @@
 package io.sluice.gatewayrocketmq;
 
+import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.StreamReader.Place;
@@ -10,6 +11,7 @@ import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
+import io.sluice.protocol.ErrorCode;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Objects;
@@ -27,13 +29,17 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
     /** How often a pull looks whether its retry topic exists by now. */
     private static final int RETRY_TOPIC_CHECK_MS = 1_000;
 
+    /** A pull's own filter up to this size is charged, but needs no room in the heap account. */
+    private static final int FREE_FILTER_BYTES = 4_096;
+
     /** The bits of {@code sysFlag}. */
     private static final int HAS_COMMIT = 1;
 
     private static final int MAY_WAIT = 2;
     private static final int HAS_FILTER = 4;
 
-    private record Pull(String topic, int partition, long offset, int maxCount, int maxBytes, long endMs) {}
+    private record Pull(
+            String topic, int partition, long offset, int maxCount, int maxBytes, long endMs, boolean mayWait) {}
 
     /** @throws Declined if the request is malformed or not permitted */
     Future<Response> pull(Command request) {
@@ -51,21 +57,33 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
                 Math.max(-1, Math.min(request.number("queueOffset"), Long.MAX_VALUE - 1)),
                 Math.max(1, Math.min(request.integer("maxMsgNums", 1), MAX_PULL_COUNT)),
                 maxBytes <= 0 ? MAX_PULL_BYTES : Math.min(maxBytes, MAX_PULL_BYTES),
-                link.loop.nowMs() + Math.max(0, Math.min(waitMs, MAX_HOLD_MS)));
-        return filter(request, flags).compose(filter -> read(pull, filter, pull.offset, pull.maxCount));
+                link.loop.nowMs() + Math.max(0, Math.min(waitMs, MAX_HOLD_MS)),
+                waitMs > 0);
+        return (flags & HAS_FILTER) != 0
+                ? readWithOwnFilter(pull, request)
+                : filter(request).compose(filter -> read(pull, filter, pull.offset, pull.maxCount));
+    }
+
+    private Future<Response> readWithOwnFilter(Pull pull, Command request) {
+        MessageFilter own = MessageFilter.of(request.text("expressionType", ""), request.text("subscription", ""), 0);
+        long bytes = own.heapBytes();
+        link.worked((int) bytes);
+        String refusal = bytes <= FREE_FILTER_BYTES ? null : link.core.heap().refusal(bytes);
+        if (refusal != null) {
+            throw Declined.of(ErrorCode.THROTTLED, refusal);
+        }
+        HeapCharge heap = link.core.heap().part(bytes);
+        return Future.succeededFuture()
+                .compose(begun -> read(pull, () -> own, pull.offset, pull.maxCount))
+                .andThen(ended -> heap.close());
     }
 
     /**
      * Finds the filter, which most pulls leave out. A held pull gets the one of the latest heartbeat. If the filter is
      * not known, tags are left to the client, which checks them anyway. It does not check SQL.
      */
-    private Future<Supplier<MessageFilter>> filter(Command request, int flags) {
+    private Future<Supplier<MessageFilter>> filter(Command request) {
         String type = request.text("expressionType", "");
-        if ((flags & HAS_FILTER) != 0) {
-            MessageFilter own = MessageFilter.of(type, request.text("subscription", ""), 0);
-            link.worked((int) own.heapBytes());
-            return Future.succeededFuture(() -> own);
-        }
         String group = Topics.valid("consumer group's name", request.text("consumerGroup"));
         String topic = request.text("topic");
         long version = request.number("subVersion", 0);
@@ -124,11 +142,17 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
                 });
     }
 
-    /** Clients commit the offset of PULL_OFFSET_MOVED, so only a certain OUT_OF_RANGE leads to it. */
+    /**
+     * Clients commit the offset of PULL_OFFSET_MOVED, so only a certain OUT_OF_RANGE leads to it. Pulls of a running
+     * consumer may wait. If it is beyond the end, its topic was created again, and it has read none of the messages.
+     */
     private static Response empty(Pull pull, Place place, long offset) {
         if (place.status() == StreamReader.Status.OUT_OF_RANGE) {
             long first = place.firstOffset() - 1;
-            return response(ResponseCode.PULL_OFFSET_MOVED, place, offset < first ? first : place.stableOffset() - 1);
+            return response(
+                    ResponseCode.PULL_OFFSET_MOVED,
+                    place,
+                    offset < first || pull.mayWait ? first : place.stableOffset() - 1);
         }
         // Compaction and Kafka's transactions leave gaps.
         long next = Math.max(offset, Math.min(place.offset(), place.stableOffset()) - 1);

@@ -202,7 +202,7 @@ final class Requests {
         }
         if (request.code() == RequestCode.QUERY_CONSUMER_OFFSET) {
             // Java 4 takes any error for "no offset", and would skip to the end of the partition.
-            link.close();
+            link.closeWhenStored();
         } else {
             link.respond(request, Response.of(declined.code, declined.remark));
         }

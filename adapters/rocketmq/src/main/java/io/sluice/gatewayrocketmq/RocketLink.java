@@ -203,6 +203,18 @@ final class RocketLink extends WiredClient {
         gateway.finish(requests == null ? Future.succeededFuture() : requests.stored(), this::close);
     }
 
+    /** Reads no more requests, and closes when those that store messages have their outcomes. Members stay. */
+    void closeWhenStored() {
+        sentAway = true;
+        input.stop();
+        if (requests == null || !requests.isStoring()) {
+            close();
+        } else {
+            requests.stored().onComplete(done -> gateway.atEndOfTurn(this::close));
+            gateway.after(MAX_DRAIN_MS, this::close);
+        }
+    }
+
     @Override
     public boolean isStoring() {
         return requests != null && requests.isStoring();
@@ -227,13 +239,7 @@ final class RocketLink extends WiredClient {
         }
         requests.endGroups(!sentAway);
         requests.stored().onComplete(done -> gateway.atEndOfTurn(this::finish));
-        gateway.after(MAX_DRAIN_MS, () -> {
-            if (!gateway.hasEnded()) {
-                report("a client left, and its last messages waited too long:"
-                        + " raise the publish rate, or wait for responses");
-            }
-            finish();
-        });
+        gateway.after(MAX_DRAIN_MS, this::finish);
     }
 
     private void finish() {
@@ -244,6 +250,10 @@ final class RocketLink extends WiredClient {
     /** @param leaves whether the client's members end now, and not with their leases */
     private void end(boolean leaves) {
         if (!gateway.hasEnded()) {
+            if (isStoring()) {
+                report("a connection ended while its messages waited, so they may be lost:"
+                        + " raise the publish rate, or wait for responses");
+            }
             gateway.end();
             if (requests != null) {
                 requests.endGroups(leaves);

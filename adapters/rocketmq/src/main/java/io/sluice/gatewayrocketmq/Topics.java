@@ -19,6 +19,7 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,9 @@ final class Topics {
 
     private final RocketLink link;
     private final Principal principal;
+
+    /** The topics that are being created, by name. */
+    private final Map<String, Future<Topic>> pending = new HashMap<>(2);
 
     Topics(RocketLink link, String home) {
         this.link = link;
@@ -187,13 +191,17 @@ final class Topics {
         return group == null ? Map.of() : group.queues();
     }
 
-    /** Creates a missing topic if the key may manage it. */
+    /** Creates a missing topic if the key may manage it. The futures for one name complete in order. */
     Future<Topic> getOrCreate(String name) {
+        Future<Topic> earlier = pending.get(name);
+        if (earlier != null) {
+            return earlier;
+        }
         Topic topic = find(name);
         if (topic != null || name.equals(TEMPLATE) || !permissions().mayManage(home, queueOf(name))) {
             return Future.succeededFuture(topic == null ? get(name) : topic);
         }
-        return link.loop
+        Future<Topic> created = link.loop
                 .control
                 .run(link.gateway, queueOf(name), CREATE_WAIT_MS, () -> create(name))
                 .map(verdict -> {
@@ -202,6 +210,9 @@ final class Topics {
                     }
                     return get(name);
                 });
+        pending.put(name, created);
+        created.onComplete(ended -> pending.remove(name));
+        return created;
     }
 
     private static int newPartitions(String name) {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayrocketmq.wire.Command;
@@ -21,6 +22,7 @@ import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.DeferredPage;
 import io.vertx.core.Future;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -58,6 +60,10 @@ final class Transactions {
     private final Topics topics;
     private final MessageCodec codec;
     private final Map<String, Owner> owners = new HashMap<>(2);
+
+    /** The owners whose checks are due. The first one's is under way, since a connection may have one at a time. */
+    private final ArrayDeque<Owner> due = new ArrayDeque<>(2);
+
     private String lastQueue = "";
 
     /** One producer group. */
@@ -74,24 +80,37 @@ final class Transactions {
         void plan(int delayMs) {
             if (!checking) {
                 checking = true;
-                link.gateway.after(delayMs, this::check);
+                link.gateway.after(delayMs, this::lineUp);
+            }
+        }
+
+        private boolean isCurrent() {
+            return equals(owners.get(name)) && !link.gateway.hasEnded();
+        }
+
+        private void lineUp() {
+            if (isCurrent()) {
+                due.add(this);
+                if (due.size() == 1) {
+                    check();
+                }
             }
         }
 
         /** Takes no messages while the client does not read, since each check counts towards their parking. */
         private void check() {
-            if (!equals(owners.get(name)) || link.gateway.hasEnded()) {
-                return;
-            }
-            Future<List<DeferredPage.Item>> overdue = link.wire.writable()
+            Future<List<DeferredPage.Item>> overdue = isCurrent() && link.wire.writable()
                     ? link.gateway.requests.askOnce(session -> session.checkPrepared(topics.home, name, CHECKS_AT_ONCE))
                     : Future.succeededFuture(List.of());
-            overdue.otherwise(List.of()).onSuccess(items -> {
+            overdue.onComplete(outcome -> {
+                link.gateway.after(0, Transactions.this::checkNext);
                 checking = false;
+                List<DeferredPage.Item> items = outcome.succeeded() ? outcome.result() : List.of();
                 if (!items.isEmpty()) {
                     activeUntilMs = link.loop.nowMs() + ACTIVE_MS;
                 }
-                if (link.loop.nowMs() < activeUntilMs) {
+                if (link.loop.nowMs() < activeUntilMs
+                        || (outcome.cause() instanceof Refusal refusal && refusal.code.retryable())) {
                     plan(items.size() == CHECKS_AT_ONCE ? 0 : CHECK_EVERY_MS);
                 }
                 items.forEach(Transactions.this::ask);
@@ -130,6 +149,14 @@ final class Transactions {
         Owner owner = owners.remove(producerGroup);
         if (owner != null) {
             owner.heap.close();
+            due.removeIf(each -> each.equals(owner) && !each.equals(due.peek()));
+        }
+    }
+
+    private void checkNext() {
+        due.remove();
+        if (!due.isEmpty()) {
+            due.element().check();
         }
     }
 

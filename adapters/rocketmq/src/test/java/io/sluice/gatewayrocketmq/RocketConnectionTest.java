@@ -14,6 +14,10 @@ import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.gatewayrocketmq.wire.SendRequest;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
+import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.DeferredPage;
+import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -174,5 +178,53 @@ class RocketConnectionTest {
                     client.ask(codes.get(seed % codes.size()), bodies.get(random.nextInt(bodies.size())), fields);
             assertThat(String.valueOf(response.getRemark())).as("seed %d", seed).doesNotContain("see its log");
         }
+    }
+
+    private void sendOneWayInAnOutage() {
+        client.send("a");
+        rig.node.shards.lose(CommandType.PUBLISH, Integer.MAX_VALUE);
+        client.oneWay = true;
+        client.begin(RequestCode.SEND_MESSAGE, "b");
+        client.begin(RequestCode.SEND_MESSAGE, "c");
+        client.oneWay = false;
+    }
+
+    @Test
+    void aFailedQueryClosesTheConnectionOnlyAfterItsSends() {
+        sendOneWayInAnOutage();
+        client.begin(RequestCode.QUERY_CONSUMER_OFFSET, "", "topic=secret");
+        rig.node.passEverywhere(4_000);
+        rig.node.shards.lose(CommandType.PUBLISH, 0);
+        rig.node.passEverywhere(2_000);
+        assertThat(isClosed(client)).isTrue();
+        assertThat(RocketRig.texts(rig.connect(0).pull(0))).containsExactly("a", "b", "c");
+        assertThat(rig.events()).doesNotContain("may be lost");
+    }
+
+    @Test
+    void sendsThatADrainDropsLeaveAnEvent() {
+        sendOneWayInAnOutage();
+        rig.node.drain();
+        rig.node.passEverywhere(4_000);
+        assertThat(isClosed(client)).isTrue();
+        assertThat(rig.events()).contains("may be lost");
+    }
+
+    @Test
+    void eachProducerGroupIsCheckedAndAFailedCheckIsRepeated() {
+        List<String> checked = new ArrayList<>();
+        rig.node.shards.responder = query -> {
+            checked.add(((DeferredPage.Query) query).owner());
+            return checked.size() == 1
+                    ? Future.failedFuture("no leader")
+                    : Future.future(page -> rig.node.time.after(
+                            20, () -> page.complete(new DeferredPage(List.of(), DeferredPage.Cursor.START))));
+        };
+        client.ask(
+                RequestCode.HEART_BEAT,
+                "{'clientID':'c','producerDataSet':[{'groupName':'x'},{'groupName':'y'},{'groupName':'z'}]}"
+                        .replace('\'', '"'));
+        rig.node.passEverywhere(10_000);
+        assertThat(checked).hasSize(4).contains("x", "y", "z").endsWith(checked.get(0));
     }
 }

@@ -2,6 +2,8 @@ package io.sluice.gatewayrocketmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.MessageProperties;
 import io.sluice.gatewayrocketmq.wire.Position;
@@ -15,12 +17,16 @@ import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.OriginSection;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.compression.CompressionType;
@@ -127,6 +133,13 @@ class SendAndPullTest {
     }
 
     @Test
+    void aRunningConsumerBeyondTheEndMovesToTheFirstOffset() {
+        client.send("a");
+        RemotingCommand beyond = client.pull(5, "sysFlag=2");
+        assertThat(List.<Object>of(beyond.getCode(), next(beyond))).containsExactly(21, "0");
+    }
+
+    @Test
     void aPullAdvancesPastFilteredMessages() {
         IntStream.range(0, 40).forEach(i -> client.send("m" + i, "properties=TAGS\u0001" + (i == 35 ? "b" : "a")));
         client.heartbeat("c", "TAG", "b");
@@ -194,5 +207,73 @@ class SendAndPullTest {
         client.send("dead", "topic=%RETRY%g", "reconsumeTimes=3", "maxReconsumeTimes=2", "properties=DELAY\u00015");
         assertThat(RocketRig.texts(client.pull(0, "topic=%RETRY%g"))).containsExactly("again");
         assertThat(RocketRig.texts(client.pull(0, "topic=dlq.g"))).containsExactly("dead");
+    }
+
+    @Test
+    void anEmptyBodyIsDeliveredCompressed() {
+        rig.node.admin.makeQueue("signed/other", Map.of("form", "stream"));
+        rig.node.publish("signed/other", MessageWriter.toBuffer(Message.of("")));
+        RemotingCommand pulled = client.pull(0, "topic=other");
+        assertThat(RocketRig.messages(pulled).get(0).getBody()).isEmpty();
+        assertThat(MessageDecoder.decode(ByteBuffer.wrap(pulled.getBody()), true, false)
+                        .getBody())
+                .hasSize(8);
+    }
+
+    @Test
+    void aCompressedBodyNeedsOnlyAboutItsOwnMemory() throws Exception {
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 8 << 20);
+        client.send("first");
+        Runnable uncrowd = rig.node.crowd();
+        int id = 1;
+        for (CompressionType type : CompressionType.values()) {
+            byte[] packed = CompressorFactory.getCompressor(type).compress(new byte[20_000], 5);
+            client.socket.send(
+                    client.encode(RequestCode.SEND_MESSAGE, packed, "sysFlag=" + (1 | type.getCompressionFlag())));
+            assertThat(client.await(++id).getCode()).as("%s", type).isZero();
+        }
+        uncrowd.run();
+        assertThat(RocketRig.messages(client.pull(1)).stream().map(each -> each.getBody().length))
+                .containsExactly(20_000, 20_000, 20_000);
+    }
+
+    @Test
+    void theFilterOfAHeldPullIsCharged() {
+        client.pull(0);
+        HeapAccount heap = rig.node.tenants.heap;
+        long before = heap.heldBytes(AdapterRig.ACME);
+        String tags = "subscription="
+                + IntStream.range(0, 2_000).mapToObj(i -> "t" + i).collect(Collectors.joining("||"));
+        int held = client.beginPull(0, "sysFlag=6", tags);
+        assertThat(heap.heldBytes(AdapterRig.ACME)).isGreaterThan(before + 150_000);
+        assertThat(client.await(held).getCode()).isEqualTo(19);
+        assertThat(heap.heldBytes(AdapterRig.ACME)).isLessThan(before + 50_000);
+        heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        assertThat(client.pull(0, "sysFlag=4", tags).getCode()).isEqualTo(2);
+        assertThat(client.pull(0, "sysFlag=4", "subscription=a").getCode()).isEqualTo(19);
+    }
+
+    @Test
+    void aSendDoesNotOvertakeOneThatWaitsForItsTopic() {
+        Promise<Verdict> created = Promise.promise();
+        rig.node.admin.queueFaults.add(created.future());
+        client.begin(RequestCode.SEND_MESSAGE, "a", "topic=new");
+        rig.node.admin.makeQueue("signed/new", Map.of("form", "stream"));
+        int second = client.begin(RequestCode.SEND_MESSAGE, "b", "topic=new");
+        created.complete(Verdict.ADMITTED);
+        client.await(second);
+        assertThat(RocketRig.texts(client.pull(0, "topic=new"))).containsExactly("a", "b");
+    }
+
+    @Test
+    void aOneWaySendOutlastsItsClientInAnOutage() {
+        rig.node.shards.lose(CommandType.OPEN_PRODUCER, Integer.MAX_VALUE);
+        client.oneWay = true;
+        client.begin(RequestCode.SEND_MESSAGE, "b");
+        client.socket.close();
+        rig.node.passEverywhere(5_000);
+        rig.node.shards.lose(CommandType.OPEN_PRODUCER, 0);
+        rig.node.passEverywhere(2_000);
+        assertThat(RocketRig.texts(rig.connect(0).pull(0))).containsExactly("b");
     }
 }

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,9 @@ public final class FakeShards implements ShardRouter {
 
     /** What the commands of {@link #lose} are told. */
     public volatile String whyLost = "no leader";
+
+    /** Responds to each {@link ShardQuestion}. */
+    public Function<Record, Future<Record>> responder = query -> Future.failedFuture("no response to " + query);
 
     @Nullable
     InlineReads reads;
@@ -306,7 +310,7 @@ public final class FakeShards implements ShardRouter {
 
     @Override
     public <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query) {
-        return Future.failedFuture("the gateway does not ask for " + question.answerName());
+        return responder.apply(query).map(question.answer()::cast);
     }
 
     @Override

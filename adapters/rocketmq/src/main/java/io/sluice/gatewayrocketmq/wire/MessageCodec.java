@@ -19,6 +19,10 @@ public record MessageCodec(long storeHost) {
     /** Announces two bytes for the length of the topic. Clients know it from version 5.1 on. */
     private static final int LONG_TOPIC_MAGIC = 0xDAA320AB;
 
+    /** The zlib stream of no bytes. Java 4 drops a whole pull if one of its messages has an empty body. */
+    private static final byte[] EMPTY_ZLIB = {0x78, (byte) 0x9C, 3, 0, 0, 0, 0, 1};
+
+    private static final int COMPRESSED = 1;
     private static final int BORN_HOST_V6 = 0x10;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -55,8 +59,10 @@ public record MessageCodec(long storeHost) {
         byte[] topic = place.topic.getBytes(UTF_8);
         byte[] properties = MessageProperties.encode(message.properties());
         boolean longTopic = topic.length > Byte.MAX_VALUE;
+        boolean isEmpty = message.body().length == 0;
+        byte[] body = isEmpty ? EMPTY_ZLIB : message.body();
         CRC32 crc = new CRC32();
-        crc.update(message.body());
+        crc.update(body);
         int start = out.writerIndex();
         out.writeInt(0)
                 .writeInt(longTopic ? LONG_TOPIC_MAGIC : MAGIC)
@@ -65,13 +71,13 @@ public record MessageCodec(long storeHost) {
                 .writeInt(message.flag())
                 .writeLong(place.offset)
                 .writeLong(place.position);
-        out.writeInt(message.bornHost().length > Integer.BYTES ? BORN_HOST_V6 : 0);
+        out.writeInt((message.bornHost().length > Integer.BYTES ? BORN_HOST_V6 : 0) | (isEmpty ? COMPRESSED : 0));
         // The producer's port is not stored.
         out.writeLong(message.bornMs()).writeBytes(message.bornHost()).writeInt(0);
         out.writeLong(place.storedMs).writeLong(storeHost);
         // The offset of a half message follows, which no client reads.
         out.writeInt(message.reconsumeTimes()).writeLong(0);
-        out.writeInt(message.body().length).writeBytes(message.body());
+        out.writeInt(body.length).writeBytes(body);
         if (longTopic) {
             out.writeByte(0);
         }

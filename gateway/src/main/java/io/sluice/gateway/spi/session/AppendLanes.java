@@ -100,7 +100,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         return append.stored.future();
     }
 
-    /** The client has left, perhaps after a timeout. It may repeat its messages elsewhere, so these wait less. */
+    /** The client has left, perhaps after a timeout. It may repeat those that are not patient, so these wait less. */
     public void clientLeft() {
         outageMs = MAX_THROTTLE_MS;
     }
@@ -272,7 +272,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
         /** Retries while the cause may pass. A shard may hear of a new stream later than this node. */
         void failed(Refusal refusal) {
             backsOff = true;
-            givesUpMs = Math.min(givesUpMs, nowMs() + outageMs);
+            boolean patient = (batch.isEmpty() ? waiting : batch).stream().anyMatch(Append::patient);
+            givesUpMs = Math.min(givesUpMs, nowMs() + (patient ? MAX_OUTAGE_MS : outageMs));
             if ((refusal.code.retryable() || refusal.code == ErrorCode.NOT_FOUND) && nowMs() < givesUpMs) {
                 return;
             }

@@ -60,7 +60,7 @@ public final class Reservation {
     }
 
     /** As {@link #forOutput}, for what grows out of the bytes that the client has sent. */
-    public static @Nullable Reservation forInput(Peer peer, long bytes, Runnable retry) {
+    public static @Nullable Reservation forInput(Peer peer, long bytes, @Nullable Runnable retry) {
         return bytes == 0 ? NONE : take(peer.inputGrowth(), null, bytes, retry);
     }
 
