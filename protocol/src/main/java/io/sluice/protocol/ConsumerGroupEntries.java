@@ -47,6 +47,9 @@ public final class ConsumerGroupEntries {
      */
     public static final String ROCKETMQ_PREFIX = "%ROCKETMQ%";
 
+    /** The protocol type of such a group. A group of Kafka may have an id with that prefix too. */
+    public static final String ROCKETMQ_TYPE = "rocketmq";
+
     /** Of all entries, by {@link PresenceState#entryBytes}. */
     public static final int MAX_BYTES = 3 << 20;
 
@@ -157,5 +160,9 @@ public final class ConsumerGroupEntries {
                 .filter(entry -> entry.getKey().startsWith(OFFSET_PREFIX))
                 .map(entry -> CommittedOffset.of(entry.getKey(), entry.getValue()))
                 .toList();
+    }
+
+    public static boolean isOfRocketMq(String groupId, String protocolType) {
+        return groupId.startsWith(ROCKETMQ_PREFIX) && protocolType.equals(ROCKETMQ_TYPE);
     }
 }

@@ -155,7 +155,10 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
                                             row.groupId(),
                                             row.protocolType(),
                                             row.hasMembers() ? GroupPhase.STABLE : GroupPhase.EMPTY)));
-                    all.keySet().removeIf(id -> id.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX));
+                    // A tool that then asked for such a group would take it from its coordinator.
+                    all.values()
+                            .removeIf(
+                                    group -> ConsumerGroupEntries.isOfRocketMq(group.groupId(), group.protocolType()));
                     return coordinators.loaded(client, home).map(loaded -> {
                         loaded.forEach(group -> all.put(group.groupId(), group));
                         return all.values();

@@ -154,8 +154,6 @@ public final class TransactionRequests {
         String groupId = in.string("groupId");
         if (!GroupCoordinators.permits(request.client())) {
             return onlyError(Stepped.refused(KafkaError.GROUP_AUTHORIZATION_FAILED));
-        } else if (groupId.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX)) {
-            return onlyError(Stepped.refused(KafkaError.INVALID_GROUP_ID));
         }
         return onlyError(
                 send(request, TransactionStep.add(name, writer, List.of(), ConsumerGroupEntries.clientId(groupId))));

@@ -142,7 +142,7 @@ class TransactedOffsetsTest {
     }
 
     @Test
-    void aGroupOfRocketMqCannotJoinATransaction() {
-        assertThat(producer.addGroup("%ROCKETMQ%g")).isEqualTo(Errors.INVALID_GROUP_ID);
+    void aGroupIdWithRocketMqsPrefixKeepsWorking() {
+        assertThat(producer.addGroup("%ROCKETMQ%g")).isEqualTo(Errors.NONE);
     }
 }

@@ -43,7 +43,6 @@ final class LoadedGroup {
     /** Followed by the stream, a colon and the partition. The value is the client id. */
     private static final String LOCK_PREFIX = "l:";
 
-    private static final String PROTOCOL_TYPE = "rocketmq";
     private static final int LINGER_MS = 10_000;
     private static final int RETENTION_WITHOUT_OFFSETS_MS = 600_000;
     private static final int LEASE_HEAP_BYTES = 400;
@@ -126,7 +125,7 @@ final class LoadedGroup {
     }
 
     private String head() {
-        return new Head(0, members.size(), PROTOCOL_TYPE).value();
+        return new Head(0, members.size(), ConsumerGroupEntries.ROCKETMQ_TYPE).value();
     }
 
     private Future<JsonObject> join(String client, JsonObject in) {

@@ -10,7 +10,6 @@ import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.RequestCosts;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.KafkaError;
-import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.TenantView;
@@ -77,8 +76,7 @@ public final class GroupCoordinators {
         GroupView home = coordinatedHome(client);
         if (!permits(client)) {
             return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
-        } else if (ByteBufUtil.utf8Bytes(groupId) > Short.MAX_VALUE
-                || groupId.startsWith(ConsumerGroupEntries.ROCKETMQ_PREFIX)) {
+        } else if (ByteBufUtil.utf8Bytes(groupId) > Short.MAX_VALUE) {
             return GroupRefusal.of(KafkaError.INVALID_GROUP_ID);
         } else if (home == null || client.gateway().hasEnded()) {
             return GroupRefusal.of(KafkaError.NOT_COORDINATOR);
