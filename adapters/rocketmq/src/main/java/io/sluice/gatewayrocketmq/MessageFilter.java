@@ -48,7 +48,12 @@ record MessageFilter(Set<String> tags, Selector selector, long version) {
             throw invalid("its type is unknown: use TAG or SQL92");
         }
         try {
-            Selector selector = Selector.parse(expression);
+            String text = TextOperators.toSelector(expression);
+            if (text.length() > MAX_EXPRESSION_CHARS) {
+                // Other nodes get this text from the coordinator, and must accept it too.
+                throw invalid("it has too many operators for texts: shorten it");
+            }
+            Selector selector = Selector.parse(text);
             if (selector.readsBody()) {
                 throw invalid("XPATH is not supported: compare properties");
             }

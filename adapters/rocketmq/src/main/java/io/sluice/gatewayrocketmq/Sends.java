@@ -199,7 +199,7 @@ final class Sends {
             if (deferral != null) {
                 throw Declined.illegal("a transactional message cannot have a delay: remove the delay");
             }
-            message.properties().remove(MessageProperties.HALF_MESSAGE);
+            // The message stays marked as half, since only then do consumers get its transaction id.
             deferral = Deferral.prepared(id, producerGroup, Delays.firstCheckMs(message));
             transactions.prepared(producerGroup);
         } else if (deferral == null) {

@@ -30,7 +30,7 @@ record Topic(String name, TenantView tenant, String home, String queue, QueueVie
     int existing(int partition) {
         if (partition < 0 || partition >= partitions()) {
             throw new Declined(
-                    ResponseCode.SYSTEM_ERROR,
+                    ResponseCode.INVALID_PARAMETER,
                     "topic " + name + " has the queues 0 to " + (partitions() - 1) + ": choose one of them");
         }
         return partition;

@@ -138,6 +138,23 @@ class SendAndPullTest {
     }
 
     @Test
+    void theTextOperatorsOfSqlTakeTheirTextLiterally() {
+        client.send("sign", "properties=n\u00015%_!'s");
+        client.send("words", "properties=n\u0001n CONTAINS 'x'");
+        client.send("missing");
+        Map.of(
+                        "n contains '%_!''s'", List.of("sign"),
+                        "n STARTSWITH '5' OR n ENDSWITH '_'", List.of("sign"),
+                        "n NOT CONTAINS '%'", List.of("words"),
+                        "NOT (n ENDSWITH 's')", List.of("words", "missing"),
+                        "n IN ('n CONTAINS ''x''')", List.of("words"))
+                .forEach((sql, texts) -> assertThat(
+                                RocketRig.texts(client.pull(0, "sysFlag=4", "expressionType=SQL92", "subscription=" + sql)))
+                        .as(sql)
+                        .isEqualTo(texts));
+    }
+
+    @Test
     void aConnectionWithoutAHeartbeatGetsItsSqlFromTheCoordinator() {
         client.send("small", "properties=n\u00011");
         client.send("large", "properties=n\u00019");

@@ -136,8 +136,19 @@ final class LogScript implements BrokerScript {
         notePulled("the long poll", poll.get());
     }
 
+    /** A broker may return fewer messages than it has, so the rest is pulled too. */
     private void pull(MessageQueue queue, long offset, int maxCount) throws Exception {
-        notePulled("pull " + maxCount + " from " + offset, clients.puller.pull(queue, "*", offset, maxCount));
+        PullResult result = clients.puller.pull(queue, "*", offset, maxCount);
+        List<MessageExt> found = new ArrayList<>();
+        while (result.getPullStatus() == PullStatus.FOUND) {
+            found.addAll(result.getMsgFoundList());
+            if (found.size() >= maxCount || result.getNextBeginOffset() >= result.getMaxOffset()) {
+                result.setMsgFoundList(found);
+                break;
+            }
+            result = clients.puller.pull(queue, "*", result.getNextBeginOffset(), maxCount - found.size());
+        }
+        notePulled("pull " + maxCount + " from " + offset, result);
     }
 
     private void notePulled(String what, PullResult result) {

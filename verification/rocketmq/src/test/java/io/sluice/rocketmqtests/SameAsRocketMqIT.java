@@ -34,7 +34,17 @@ final class SameAsRocketMqIT {
 
     private static final Path TRANSCRIPTS = Path.of("target", "rocketmq-scripts");
 
-    private static final List<Difference> DIFFERENCES = List.of();
+    private static final List<Difference> DIFFERENCES = List.of(
+            new Difference("a new group on an empty queue", "-1", "0", "it must not skip the first message"),
+            new Difference("a delay level can be recalled", "false", "true", "levels and timers are one mechanism"),
+            new Difference("a timer of four days", "error 13", "SEND_OK", "timers may be longer"),
+            new Difference("a timer of ten years", "error 13", "SEND_OK", "timers may be longer"),
+            new Difference("checked messages keep their flags", "false", "true", "RocketMQ loses them"),
+            new Difference("the filter amount BETWEEN 6 AND 2", "error 23", "accepted", "it is a JMS selector"),
+            new Difference("matches of price < 3", "0", "1", "a decimal compares with a whole number"),
+            new Difference("the end of a missing queue", "0", "error -1", "a mistake gets an error"),
+            new Difference("a recall of an unknown message", "ABC123", "error 604", "a recall tells its outcome"),
+            new Difference("a body of 2 MB", "SEND_OK", "error 13", "the plan's messageBytes applies"));
 
     private final Map<String, Function<ScriptClients, BrokerScript>> scripts = new LinkedHashMap<>();
     private final ExecutorService threads = Executors.newFixedThreadPool(28);
@@ -57,11 +67,13 @@ final class SameAsRocketMqIT {
         try (HomeRocketMq peer = new HomeRocketMq(directory)) {
             RocketAccess access = RocketAccess.make(NODE.cluster(), "scripts");
             RPCHook signer = access.hook();
+            // A starting RocketMQ takes all cores, and a consumer waits only 5 s before it sends a retry twice.
+            String peerAddress = peer.awaitAddress();
             // Sluice creates a topic when a client asks for its route.
             Map<String, Future<List<String>>> ours =
                     playAll(new ScriptedBroker("sluice", access.address(), signer, (topic, queueCount) -> {}));
             Map<String, Future<List<String>>> theirs =
-                    playAll(new ScriptedBroker("rocketmq", peer.awaitAddress(), signer, peer::createTopic));
+                    playAll(new ScriptedBroker("rocketmq", peerAddress, signer, peer::createTopic));
 
             assertAll(scripts.keySet().stream()
                     .map(name -> () ->

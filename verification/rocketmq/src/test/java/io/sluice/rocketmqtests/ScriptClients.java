@@ -21,6 +21,8 @@ import org.apache.rocketmq.client.consumer.PullResult;
 import org.apache.rocketmq.client.consumer.PullStatus;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.FindBrokerResult;
+import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
@@ -59,6 +61,19 @@ final class ScriptClients implements AutoCloseable {
         puller = configure(new DefaultMQPullConsumer(script + "-pullers", broker.signer()), "");
         puller.start();
         shutdowns.push(puller::shutdown);
+        MQClientInstance instance = producer.getDefaultMQProducerImpl().getMqClientFactory();
+        instance.getDefaultMQProducer().setSendMsgTimeout(TIMEOUT_MS);
+        // The client refuses SQL until a heartbeat has told it the broker's version.
+        Waits.until("the first heartbeat", () -> {
+            instance.updateTopicRouteInfoFromNameServer(topic);
+            instance.sendHeartbeatToAllBrokerWithLock();
+            return queues(topic).stream().anyMatch(queue -> hasVersion(instance, queue));
+        });
+    }
+
+    private static boolean hasVersion(MQClientInstance instance, MessageQueue queue) {
+        FindBrokerResult found = instance.findBrokerAddressInSubscribe(queue.getBrokerName(), MixAll.MASTER_ID, true);
+        return found != null && found.getBrokerVersion() > 0;
     }
 
     /** Clients of the same instance share their connection. */

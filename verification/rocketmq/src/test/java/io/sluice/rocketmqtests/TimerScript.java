@@ -76,12 +76,9 @@ final class TimerScript implements BrokerScript {
                 message.getDeliverTimeMs() > 0 ? message.getDeliverTimeMs() : System.currentTimeMillis() + delayMs);
         SendResult sent = clients.producer.send(message, queue);
         ids.put(name, sent.getMsgId());
-        clients.note("%s: %s in queue %d, can be recalled: %s"
-                .formatted(
-                        name,
-                        sent.getSendStatus(),
-                        sent.getMessageQueue().getQueueId(),
-                        sent.getRecallHandle() != null));
+        clients.note("%s: %s in queue %d".formatted(name, sent.getSendStatus(), sent.getMessageQueue().getQueueId()));
+        String kind = message.getDelayTimeLevel() > 0 ? "a delay level" : "a timer";
+        clients.note(kind + " can be recalled: " + (sent.getRecallHandle() != null));
         return sent;
     }
 

@@ -24,6 +24,7 @@ final class TransactionScript implements BrokerScript {
     private final Random random;
     private final Map<String, Plan> plans = new ConcurrentHashMap<>();
     private final Map<String, String> transactionIds = new ConcurrentHashMap<>();
+    private final Map<String, Integer> flags = new ConcurrentHashMap<>();
     /** By name. RocketMQ may repeat a check. */
     private final Map<String, String> checks = new ConcurrentSkipListMap<>();
 
@@ -55,9 +56,16 @@ final class TransactionScript implements BrokerScript {
         clients.awaitDepth(clients.topic, count(plan -> plan.commits() && !plan.staysOpen()));
         first.shutdown();
         Waits.until("the checks", () -> checks.size() >= count(Plan::staysOpen));
+        boolean flagsStay = true;
         for (MessageExt message : clients.awaitMessages(clients.topic, count(Plan::commits))) {
+            String name = ScriptClients.nameOf(message);
+            if (plans.get(name).staysOpen()) {
+                flagsStay &= message.getFlag() == flags.get(name);
+                message.setFlag(flags.get(name));
+            }
             clients.note("delivered: " + describe(message));
         }
+        clients.note("checked messages keep their flags: " + flagsStay);
         checks.values().forEach(clients::note);
     }
 
@@ -67,7 +75,9 @@ final class TransactionScript implements BrokerScript {
 
     private void send(TransactionMQProducer producer, String name, Plan plan) throws MQClientException {
         plans.put(name, plan);
-        TransactionSendResult sent = producer.sendMessageInTransaction(clients.draw(random, name), name);
+        Message message = clients.draw(random, name);
+        flags.put(name, message.getFlag());
+        TransactionSendResult sent = producer.sendMessageInTransaction(message, name);
         clients.note("%s: %s, %s, the transaction has the message's id: %s"
                 .formatted(
                         name,

@@ -21,6 +21,7 @@ public enum ResponseCode {
     QUERY_NOT_FOUND(22),
     SUBSCRIPTION_PARSE_FAILED(23),
     SUBSCRIPTION_NOT_LATEST(25),
+    INVALID_PARAMETER(29),
     ILLEGAL_OPERATION(604);
 
     public final int number;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between a {@link RocketMessage} and Sluice's wire form. Tags, keys and the application's properties are
  * headers. The origin section has the rest: {@code i32 flag, i64 bornMs, i32 reconsumeTimes, u8 length, bornHost}, and
- * then the internal properties as their text. This layout is part of the format. Stateless.
+ * then the internal and the very long properties as their text. This layout is part of the format. Stateless.
  */
 public final class StoredForm {
     private static final int HOST_AT = 17;
@@ -34,7 +34,7 @@ public final class StoredForm {
         Map<String, String> headers = new LinkedHashMap<>();
         Map<String, String> internal = new LinkedHashMap<>();
         message.properties()
-                .forEach((name, value) -> (MessageProperties.isInternal(name) ? internal : headers).put(name, value));
+                .forEach((name, value) -> (isHeader(name, value) ? headers : internal).put(name, value));
         byte[] text = MessageProperties.encode(internal);
         ByteBuffer origin = ByteBuffer.allocate(HOST_AT + message.bornHost().length + text.length)
                 .putInt(message.flag())
@@ -53,6 +53,13 @@ public final class StoredForm {
             throw Declined.illegal(problem);
         }
         return MessageWriter.toBuffer(stored);
+    }
+
+    /** Filters read a tag from its header, so a tag that is too long for one is rejected. */
+    private static boolean isHeader(String name, String value) {
+        return name.equals(MessageProperties.TAGS)
+                || (!MessageProperties.isInternal(name)
+                        && ByteBufUtil.utf8Bytes(value) <= MessageValidator.MAX_HEADERS_BYTES);
     }
 
     /**
