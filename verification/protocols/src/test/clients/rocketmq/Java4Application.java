@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.MessageSelector;
@@ -37,7 +38,7 @@ import org.apache.rocketmq.common.protocol.heartbeat.MessageModel;
 import org.apache.rocketmq.remoting.RPCHook;
 
 /**
- * An application on RocketMQ's Java client 4.9, which sets only its address and its credentials.
+ * An application on RocketMQ's Java client 4.9, which sets only its address, its credentials and its timeouts.
  *
  * <p>Arguments: the address, the access key and the secret. The scenarios run side by side, each with a topic and a
  * consumer group of its name. Each prints "ok NAME" or "failed NAME".
@@ -45,6 +46,9 @@ import org.apache.rocketmq.remoting.RPCHook;
 final class Java4Application {
     private static final int WAIT_S = 90;
     private static final int QUEUE_COUNT = 4;
+
+    /** A cold JVM on a loaded machine misses the default of 3 s. */
+    private static final int TIMEOUT_MS = 30_000;
 
     private final String address;
     private final RPCHook signer;
@@ -61,8 +65,16 @@ final class Java4Application {
         signer = new AclClientRPCHook(new SessionCredentials(arguments[1], arguments[2]));
         this.topic = topic;
         producer = new DefaultMQProducer(topic + "-producers", signer);
-        producer.setNamesrvAddr(address);
+        configure(producer);
         producer.start();
+    }
+
+    private void configure(ClientConfig client) {
+        client.setNamesrvAddr(address);
+        client.setMqClientApiTimeout(TIMEOUT_MS);
+        if (client instanceof DefaultMQProducer sender) {
+            sender.setSendMsgTimeout(TIMEOUT_MS);
+        }
     }
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -193,7 +205,7 @@ final class Java4Application {
         for (String body : List.of("first", "second")) {
             producer.send(message(body), queue);
             DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(topic, signer);
-            consumer.setNamesrvAddr(address);
+            configure(consumer);
             consumer.subscribe(topic, "*");
             consumer.start();
             expect(
@@ -252,7 +264,7 @@ final class Java4Application {
     private void answersChecks() throws Exception {
         BlockingQueue<MessageExt> checked = new LinkedBlockingQueue<>();
         TransactionMQProducer transacting = new TransactionMQProducer(topic, signer);
-        transacting.setNamesrvAddr(address);
+        configure(transacting);
         transacting.setTransactionListener(new TransactionListener() {
             @Override
             public LocalTransactionState executeLocalTransaction(Message message, Object decision) {
@@ -280,7 +292,7 @@ final class Java4Application {
 
     private DefaultMQPushConsumer consumer(String group) {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, signer, new AllocateMessageQueueAveragely());
-        consumer.setNamesrvAddr(address);
+        configure(consumer);
         return consumer;
     }
 

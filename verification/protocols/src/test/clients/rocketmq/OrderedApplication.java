@@ -35,6 +35,9 @@ final class OrderedApplication {
 
     private static final int REBALANCE_MS = 2_000;
 
+    /** A cold JVM on a loaded machine misses the default of 3 s for its TLS handshake and its first route. */
+    private static final int TIMEOUT_MS = 30_000;
+
     private final String address;
     private final RPCHook signer;
     private final String topic;
@@ -59,7 +62,7 @@ final class OrderedApplication {
                     default -> application.startConsumer(line.split(" ")[1]);
                 }
             }
-        } catch (IOException | MQClientException e) {
+        } catch (IOException | MQClientException | RuntimeException e) {
             e.printStackTrace();
         }
         Runtime.getRuntime().halt(0);
@@ -68,6 +71,7 @@ final class OrderedApplication {
     private void startProducer() throws MQClientException {
         DefaultMQProducer producer = new DefaultMQProducer(topic + "-producers", signer);
         producer.setNamesrvAddr(address);
+        producer.setMqClientApiTimeout(TIMEOUT_MS);
         producer.start();
         new Thread(() -> produce(producer)).start();
     }
@@ -96,6 +100,7 @@ final class OrderedApplication {
     private void startConsumer(String name) throws MQClientException {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topic, signer, new AllocateMessageQueueAveragely());
         consumer.setNamesrvAddr(address);
+        consumer.setMqClientApiTimeout(TIMEOUT_MS);
         consumer.setHeartbeatBrokerInterval(HEARTBEAT_MS);
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {

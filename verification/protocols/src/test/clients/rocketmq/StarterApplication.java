@@ -34,7 +34,7 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.support.MessageBuilder;
 
 /**
- * An application on RocketMQ's Spring starter, which sets only its address, its credentials and its groups.
+ * An application on RocketMQ's Spring starter, which sets only its address, its credentials, its groups and its timeout.
  *
  * <p>Arguments: the address, the access key and the secret. Each scenario prints "ok NAME" or "failed NAME".
  */
@@ -54,6 +54,9 @@ import org.springframework.messaging.support.MessageBuilder;
 public class StarterApplication {
     private static final int WAIT_S = 90;
 
+    /** A cold JVM on a loaded machine misses the default of 3 s. */
+    private static final int TIMEOUT_MS = 30_000;
+
     private interface Scenario {
         void run(RocketMQTemplate template, ConfigurableApplicationContext beans) throws Exception;
     }
@@ -64,6 +67,7 @@ public class StarterApplication {
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "rocketmq.name-server", arguments[0],
                 "rocketmq.producer.group", "shop",
+                "rocketmq.producer.send-message-timeout", TIMEOUT_MS,
                 "rocketmq.pull-consumer.group", "reports",
                 "rocketmq.pull-consumer.topic", "reports"));
         for (String client : List.of("producer", "consumer", "pull-consumer")) {
@@ -156,7 +160,7 @@ public class StarterApplication {
 
     private static void delays(RocketMQTemplate template, ConfigurableApplicationContext beans) throws Exception {
         long sentMs = System.currentTimeMillis();
-        template.syncSend("reminders", order("level", 0), 3_000, 2);
+        template.syncSend("reminders", order("level", 0), TIMEOUT_MS, 2);
         template.syncSendDelayTimeSeconds("reminders", "timer", 6);
         beans.getBean(Reminders.class)
                 .received

@@ -41,6 +41,7 @@ final class SameAsRocketMqIT {
             new Difference("a timer of ten years", "error 13", "SEND_OK", "timers may be longer"),
             new Difference("checked messages keep their flags", "false", "true", "RocketMQ loses them"),
             new Difference("the filter amount BETWEEN 6 AND 2", "error 23", "accepted", "it is a JMS selector"),
+            new Difference("the filter region > 'eu'", "error 23", "accepted", "it is a JMS selector"),
             new Difference("matches of price < 3", "0", "1", "a decimal compares with a whole number"),
             new Difference("the end of a missing queue", "0", "error -1", "a mistake gets an error"),
             new Difference("a recall of an unknown message", "ABC123", "error 604", "a recall tells its outcome"),

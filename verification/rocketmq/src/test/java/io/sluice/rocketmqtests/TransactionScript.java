@@ -104,11 +104,11 @@ final class TransactionScript implements BrokerScript {
         @Override
         public LocalTransactionState checkLocalTransaction(MessageExt message) {
             Plan plan = plans.get(ScriptClients.nameOf(message));
-            if (plan.staysOpen()) {
-                checks.putIfAbsent(
-                        ScriptClients.nameOf(message),
-                        "checked: " + describe(message) + ", check "
-                                + message.getProperty(MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES));
+            String note = "checked: " + describe(message) + ", check "
+                    + message.getProperty(MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES);
+            // A slow RocketMQ asks again after a decision, and would deliver the message once for each commit.
+            if (!plan.staysOpen() || checks.putIfAbsent(ScriptClients.nameOf(message), note) != null) {
+                return LocalTransactionState.UNKNOW;
             }
             return plan.commits() ? LocalTransactionState.COMMIT_MESSAGE : LocalTransactionState.ROLLBACK_MESSAGE;
         }

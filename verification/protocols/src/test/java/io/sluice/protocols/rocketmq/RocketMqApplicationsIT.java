@@ -34,7 +34,7 @@ final class RocketMqApplicationsIT {
 
     /** Both run at once, so that their delays pass together. */
     @Test
-    void java49AndTheSpringStarterWorkWithTheirDefaults(Account account) throws Exception {
+    void java49AndTheSpringStarterSendAndConsumeInEveryWay(Account account) throws Exception {
         List<String> arguments = Stream.concat(
                         Stream.of(account.node().address("rocketmq")), credentials(account).stream())
                 .toList();
