@@ -24,6 +24,7 @@ final class TransactionScript implements BrokerScript {
     private final Random random;
     private final Map<String, Plan> plans = new ConcurrentHashMap<>();
     private final Map<String, String> transactionIds = new ConcurrentHashMap<>();
+    private final Map<String, Integer> flags = new ConcurrentHashMap<>();
     /** By name. RocketMQ may repeat a check. */
     private final Map<String, String> checks = new ConcurrentSkipListMap<>();
 
@@ -55,9 +56,16 @@ final class TransactionScript implements BrokerScript {
         clients.awaitDepth(clients.topic, count(plan -> plan.commits() && !plan.staysOpen()));
         first.shutdown();
         Waits.until("the checks", () -> checks.size() >= count(Plan::staysOpen));
+        boolean flagsStay = true;
         for (MessageExt message : clients.awaitMessages(clients.topic, count(Plan::commits))) {
+            String name = ScriptClients.nameOf(message);
+            if (plans.get(name).staysOpen()) {
+                flagsStay &= message.getFlag() == flags.get(name);
+                message.setFlag(flags.get(name));
+            }
             clients.note("delivered: " + describe(message));
         }
+        clients.note("checked messages keep their flags: " + flagsStay);
         checks.values().forEach(clients::note);
     }
 
@@ -67,7 +75,9 @@ final class TransactionScript implements BrokerScript {
 
     private void send(TransactionMQProducer producer, String name, Plan plan) throws MQClientException {
         plans.put(name, plan);
-        TransactionSendResult sent = producer.sendMessageInTransaction(clients.draw(random, name), name);
+        Message message = clients.draw(random, name);
+        flags.put(name, message.getFlag());
+        TransactionSendResult sent = producer.sendMessageInTransaction(message, name);
         clients.note("%s: %s, %s, the transaction has the message's id: %s"
                 .formatted(
                         name,
@@ -94,11 +104,11 @@ final class TransactionScript implements BrokerScript {
         @Override
         public LocalTransactionState checkLocalTransaction(MessageExt message) {
             Plan plan = plans.get(ScriptClients.nameOf(message));
-            if (plan.staysOpen()) {
-                checks.putIfAbsent(
-                        ScriptClients.nameOf(message),
-                        "checked: " + describe(message) + ", check "
-                                + message.getProperty(MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES));
+            String note = "checked: " + describe(message) + ", check "
+                    + message.getProperty(MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES);
+            // A slow RocketMQ asks again after a decision, and would deliver the message once for each commit.
+            if (!plan.staysOpen() || checks.putIfAbsent(ScriptClients.nameOf(message), note) != null) {
+                return LocalTransactionState.UNKNOW;
             }
             return plan.commits() ? LocalTransactionState.COMMIT_MESSAGE : LocalTransactionState.ROLLBACK_MESSAGE;
         }
