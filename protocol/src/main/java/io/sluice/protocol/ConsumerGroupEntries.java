@@ -43,7 +43,7 @@ public final class ConsumerGroupEntries {
 
     /**
      * Begins the id of each consumer group of RocketMQ, from {@link FormatFeature#ROCKETMQ} on. Such a group has a head
-     * and offsets like any other, so it is listed with its lag. Kafka's clients can neither see nor use it.
+     * and offsets like any other, so it is listed with its lag. Kafka's clients do not get it in lists.
      */
     public static final String ROCKETMQ_PREFIX = "%ROCKETMQ%";
 

@@ -1,7 +1,5 @@
 package io.sluice.gateway.session;
 
-import io.sluice.gateway.api.ClientNetwork;
-import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.read.ReadSession;
 import io.sluice.gateway.session.node.ClientList;
 import io.sluice.gateway.session.scope.AcceptedLogin;
@@ -71,11 +69,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
 
     private final long openedNs;
     private State state = State.LOGGING_IN;
-    /** The bytes received before the login, less those that {@link #expectLargeLogin} has granted. */
-    private long bytesBeforeLogin;
-
-    /** Holds the memory of a large first request until the login; otherwise null. */
-    private @Nullable ConnectionMemory largeLogin;
+    private final LoginInput loginInput = new LoginInput();
     /** Whether the link has closed. */
     private boolean linkClosed;
     /**
@@ -103,32 +97,18 @@ final class Connection implements ClientConnection, ClientList.Listed {
     public void received(int bytes) {
         liveness.onReceived(loop.timers().nowNs());
         if (acceptedLogin == null) {
-            if (bytesBeforeLogin > MAX_UNAUTHENTICATED_BYTES) {
+            if (loginInput.bytes() > MAX_UNAUTHENTICATED_BYTES) {
                 link.abort();
-            } else if (bytesBeforeLogin > Wire.MAX_BYTES_BEFORE_LOGIN) {
+            } else if (loginInput.bytes() > Wire.MAX_BYTES_BEFORE_LOGIN) {
                 broken(Wire.TOO_MUCH_BEFORE_LOGIN);
             }
-            bytesBeforeLogin += bytes;
+            loginInput.add(bytes);
         }
     }
 
     @Override
     public boolean expectLargeLogin(int bytes) {
-        ConnectionMemory memory = loop.openMemory();
-        largeLogin = memory;
-        // Ids of tenants are positive.
-        memory.join(Long.MIN_VALUE | ClientNetwork.of(link.peer().remoteHost()), 1);
-        boolean granted = bytes - Wire.MAX_BYTES_BEFORE_LOGIN <= loop.settings().maxFrameBytes()
-                && memory.received().take(bytes);
-        bytesBeforeLogin -= granted ? bytes : 0;
-        return granted;
-    }
-
-    private void endLargeLogin() {
-        if (largeLogin != null) {
-            largeLogin.close();
-            largeLogin = null;
-        }
+        return loginInput.expectLarge(loop, link.peer(), bytes);
     }
 
     @Override
@@ -190,7 +170,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
             return;
         }
         AcceptedLogin granted = handshake.open(login, this, link);
-        endLargeLogin();
+        loginInput.release();
         acceptedLogin = granted;
         long tenantId = granted.principal().tenantId();
         link.peer().memory().join(tenantId, loop.weight(tenantId));
@@ -515,7 +495,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
             return;
         }
         linkClosed = true;
-        endLargeLogin();
+        loginInput.release();
         timers.cancel();
         if (acceptedLogin != null) {
             acceptedLogin.heap().close();

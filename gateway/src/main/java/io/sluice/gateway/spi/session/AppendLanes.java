@@ -44,11 +44,9 @@ public final class AppendLanes implements AdapterAppender.Listener {
     /** The time between two attempts, and between two checks of the deadlines. */
     private static final int TICK_MS = 50;
 
-    private static final Refusal OVER_RATE = Refusal.of(
-            ErrorCode.THROTTLED,
-            "the message waited a second for a publish rate: send more slowly, or raise the limit");
-    private static final Refusal NO_SHARD =
-            Refusal.of(ErrorCode.UNAVAILABLE, "the partition's shard does not respond: send the message again");
+    private static final String OVER_RATE =
+            "the message waited a second for a publish rate: send more slowly, or raise the limit";
+    private static final String NO_SHARD = "the partition's shard does not respond: send the message again";
 
     private final AdapterSession session;
     private final AdapterAppender appender;
@@ -311,7 +309,9 @@ public final class AppendLanes implements AdapterAppender.Listener {
             List<Append> late = waiting.stream().filter(isLate).toList();
             waiting.removeIf(isLate);
             for (Append append : late) {
-                Refusal refusal = throttled ? OVER_RATE : NO_SHARD;
+                Refusal refusal = throttled
+                        ? Refusal.of(ErrorCode.THROTTLED, OVER_RATE)
+                        : Refusal.of(ErrorCode.UNAVAILABLE, NO_SHARD);
                 hold(append, -1);
                 session.core.countRejected(refusal.code, append.count);
                 append.stored.fail(refusal);
