@@ -189,7 +189,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
             progress.update(() -> publishing.progress(throttle), throttle != null);
         }
         if (publishing.problem() != null) {
-            String ids = schedule.isSet() && publishing.storedCount() > 0 ? "; " + schedule.describeIds() : "";
+            String ids = schedule.hasGivenIds() ? "; " + schedule.describeIds() : "";
             progress.end("sluice: " + publishing.describeStop() + ids);
             return 1;
         }

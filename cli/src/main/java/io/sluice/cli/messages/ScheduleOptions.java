@@ -93,6 +93,11 @@ final class ScheduleOptions {
         }
     }
 
+    /** A message may be stored under its id even if its confirm has not arrived. */
+    boolean hasGivenIds() {
+        return lastNumber > 0;
+    }
+
     /** Names the ids that were given out. */
     String describeIds() {
         return id != null || firstNumber == lastNumber

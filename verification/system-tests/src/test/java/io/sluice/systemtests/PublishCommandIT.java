@@ -91,6 +91,7 @@ class PublishCommandIT {
                 .contains("scheduled 1, each on disk; the id is 50% a/ü");
         assertEnded(cli.call("publish orders/created two --schedule-after 1h" + id), 1, "cancel it first");
         assertEnded(cli.call("publish orders/created a b --schedule-after 1h" + id), 2, "a single message");
+        assertEnded(cli.call("publish orders/none a --schedule-after 1h"), 1, "; the id is ");
         assertEnded(cli.call("publish orders/created a --schedule-at tomorrow"), 2, "with its zone");
         assertThat(cli.call("publish orders/created a b --schedule-after 1h").err())
                 .containsPattern("scheduled 2, .* (\\w+)-1 to \\1-2");
