@@ -1206,7 +1206,9 @@ class Deferrals {
   /** `close` waits for a decision as it waits for a settlement. */
   async decide(op, queue, id) {
     const { settling } = this.client.pulls;
-    const response = this.ask({ op, queue: queueName("queue", queue), messageId: deferralName("id", id) });
+    // Each repeat has the same token, so that a late one spares a newer message with this id.
+    const token = parseInt(randomId().slice(0, 12), 16);
+    const response = this.ask({ op, queue: queueName("queue", queue), messageId: deferralName("id", id), token });
     settling.add(response);
     return (await response.finally(() => settling.delete(response))).outcome;
   }
@@ -1717,7 +1719,8 @@ class Producer {
     }
     for (const item of this.take([sequence])) {
       // A transaction that failed would count a failure for each message that it acks.
-      const fails = item.fields.op === "publish" && [item.fields.overRate, overRate].includes("reject");
+      const isMessage = ["publish", "schedule", "prepare"].includes(item.fields.op);
+      const fails = isMessage && [item.fields.overRate, overRate].includes("reject");
       if (error.code === "THROTTLED" && !fails) {
         this.throttled(item, error);
       } else {

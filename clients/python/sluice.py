@@ -1556,7 +1556,9 @@ class _Deferrals:
 
     async def decide(self, op: str, queue: str, id: str) -> Any:
         """``close`` waits for a decision as it waits for a settlement."""
-        request = {"op": op, "queue": _address(queue), "messageId": _deferral_name("id", id)}
+        # Each repeat has the same token, so that a late one spares a newer message with this id.
+        token = secrets.randbits(48)
+        request = {"op": op, "queue": _address(queue), "messageId": _deferral_name("id", id), "token": token}
         task = asyncio.create_task(self.ask(request))
         self.client._pulls.settling.add(task)
         task.add_done_callback(self.client._pulls.settling.discard)

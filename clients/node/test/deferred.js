@@ -28,7 +28,11 @@ assert.equal(new Set((await take(client, "g/split", 12)).map(({ key, partition }
 // The first confirm, the first outcome and the first check are lost with their connections.
 const lost = new Set(["confirm", "decided", "deferredListed"]);
 let isCut = false;
-const Tapped = tapped({ incoming: (frame) => ((isCut ||= lost.delete(frame.op)) ? cut() : frame) });
+const tokens = [];
+const Tapped = tapped({
+  outgoing: (frame) => (frame.op === "commit" && tokens.push(frame.token), frame),
+  incoming: (frame) => ((isCut ||= lost.delete(frame.op)) ? cut() : frame),
+});
 let socket;
 const cut = () => void socket.close();
 class Cutting extends Tapped {
@@ -41,6 +45,7 @@ const { client: flaky } = await open({ WebSocket: Cutting });
 const once = await flaky.prepare("g/work", "once", { owner: "nobody" });
 assert.deepEqual(await ids(client.listPrepared("g/work")), [once]);
 assert.equal(await flaky.commit("g/work", once), "committed");
+assert.ok(tokens.length > 1 && new Set(tokens).size === 1 && Number.isSafeInteger(tokens[0]), `tokens: ${tokens}`);
 assert.equal(await client.rollBack("g/work", once), "committed");
 await flaky.checker("g", "nobody", () => "unknown");
 assert.equal(lost.size, 0);
@@ -66,6 +71,17 @@ await assert.rejects(client.cancel("g/work", "a\n"), /control/);
 await assert.rejects(client.listScheduled("g/work", { after: "x" }), /cursor/);
 await assert.rejects(client.checker("none", "shop", () => "unknown"), { code: "NOT_FOUND" });
 assert.equal(errors.length, 2);
+
+// With overRate "reject", a throttled message fails. Here the first confirm of each message becomes a rejection.
+let throttles = false;
+const throttle = (frame) => ((throttles = false), { ...frame, op: "reject", code: "THROTTLED", message: "slow" });
+const Throttling = tapped({ incoming: (frame) => (throttles && frame.op === "confirm" ? throttle(frame) : frame) });
+const { client: hasty } = await open({ WebSocket: Throttling });
+for (const [op, options] of Object.entries({ schedule: HOUR, prepare: { owner: "nobody" } })) {
+  throttles = true;
+  await assert.rejects(hasty[op]("g/split", "", { ...options, overRate: "reject" }), { code: "THROTTLED" });
+}
+await hasty.close();
 
 const { client: old } = await open({ WebSocket: tapped({ incoming: (frame) => ({ ...frame, features: 4 }) }) });
 await assert.rejects(old.schedule("g/work", "", HOUR), /does not know scheduled/);

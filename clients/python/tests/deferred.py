@@ -62,10 +62,18 @@ async def lost_responses(client):
         else:
             received(message)
 
-    flaky._received = cut
+    tokens, send = [], flaky._send
+
+    def note(message):
+        if isinstance(message, dict) and message["op"] == "commit":
+            tokens.append(message["token"])
+        send(message)
+
+    flaky._received, flaky._send = cut, note
     once = await flaky.prepare("g/work", "once", owner="nobody")
     assert [message.id for message in (await client.list_prepared("g/work")).messages] == [once]
     assert await flaky.commit("g/work", once) == "committed"
+    assert len(tokens) > 1 and len(set(tokens)) == 1, tokens
     assert await client.roll_back("g/work", once) == "committed"
     await flaky.checker("g", "nobody", lambda message: "unknown")
     assert not lost

@@ -26,13 +26,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a client's decisions, lists and checks of scheduled and prepared messages. It repeats each request after a
  * lost connection or a retryable refusal, until the request has a response, its future is cancelled, or the client
- * ends. That is safe, since a repeated decision gets the outcome of the first.
+ * ends. That is safe, since a repeated decision has the token of the first, and gets its outcome.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
@@ -86,9 +87,10 @@ final class DeferralChannel implements Channel {
     CompletableFuture<DeferralOutcome> decide(String queue, String id, Decision decision) {
         String address = QueueAddress.of(queue).toString();
         requireName("id", id);
+        long token = ThreadLocalRandom.current().nextLong();
         return track(
                 decisions,
-                ask(number -> new Decide(number, decision, address, id), frame -> ((Decided) frame).outcome()));
+                ask(number -> new Decide(number, decision, address, id, token), frame -> ((Decided) frame).outcome()));
     }
 
     /** Any thread. */
@@ -228,12 +230,28 @@ final class DeferralChannel implements Channel {
 
     @Override
     public void disconnected() {
+        boolean overflowed = link != null && link.gotOversizedFrame();
         link = null;
         List<Request<?>> unanswered = new ArrayList<>(sent);
         for (int i = unanswered.size() - 1; i >= 0; i--) {
             waiting.addFirst(unanswered.get(i));
         }
         sent.clear();
+        if (overflowed) {
+            unanswered.forEach(this::failIfPaged);
+        }
+    }
+
+    /** The repeat of a list or a check would get the same page, and so end the next connection too. */
+    private void failIfPaged(Request<?> request) {
+        Frame frame = request.frame.apply(0);
+        if (frame instanceof ListDeferred || frame instanceof CheckPrepared) {
+            request.outcome.completeExceptionally(new SluiceException(
+                    ErrorCode.TOO_LARGE,
+                    "a response exceeded this client's option maxFrameBytes, which is "
+                            + session.options().maxFrameBytes()
+                            + ": raise it to 2 MiB more than the largest scheduled or prepared message"));
+        }
     }
 
     @Override

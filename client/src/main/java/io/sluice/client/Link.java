@@ -171,6 +171,11 @@ final class Link {
         return dismissed || unansweredProbes >= MAX_UNANSWERED;
     }
 
+    /** Whether it has ended because a frame exceeded {@link ClientOptions#maxFrameBytes}. */
+    boolean gotOversizedFrame() {
+        return decoder.isOversized();
+    }
+
     /** Closes without telling {@code onLost}; what was sent before still goes out. */
     void close() {
         flush();

@@ -16,7 +16,9 @@ import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(90)
 class DeferralsIT {
     private final AtomicInteger attempts = new AtomicInteger();
+    private final Set<Long> tokens = ConcurrentHashMap.newKeySet();
 
     @Test
     void anOlderServerIsSentNothing(Vertx vertx) throws Exception {
@@ -48,6 +51,7 @@ class DeferralsIT {
             server.features = Features.SETTLED | Features.DEFERRED_MESSAGES;
             server.script = (peer, frame) -> {
                 if (frame instanceof Decide decide) {
+                    tokens.add(decide.token());
                     switch (attempts.incrementAndGet()) {
                         case 1 -> peer.drop();
                         case 2 -> peer.send(new Failure(decide.requestId(), ErrorCode.UNAVAILABLE, "no leader"));
@@ -61,6 +65,7 @@ class DeferralsIT {
             client.close();
 
             assertThat(outcome).isCompletedWithValue(DeferralOutcome.COMMITTED);
+            assertThat(tokens).as("the token of all attempts").hasSize(1);
             assertThatThrownBy(client.commit("g/q", "a")::get).hasMessageContaining("closed");
         }
     }

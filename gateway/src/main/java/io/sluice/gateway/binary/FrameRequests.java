@@ -200,7 +200,10 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
     private boolean serveDeferred(Frame frame) {
         if (frame instanceof Decide it) {
             int id = it.requestId();
-            ask(id, ops -> ops.decide(it.queue(), it.id(), it.decision()), outcome -> new Decided(id, outcome));
+            ask(
+                    id,
+                    ops -> ops.decide(it.queue(), it.id(), it.decision(), it.token()),
+                    outcome -> new Decided(id, outcome));
         } else if (frame instanceof ListDeferred it) {
             ask(
                     it.requestId(),

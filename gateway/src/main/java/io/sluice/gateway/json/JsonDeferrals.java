@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
 
     private static final int DEFAULT_LIST_COUNT = 100;
     private static final int DEFAULT_CHECK_COUNT = 10;
+    /** JavaScript would round a larger number. */
+    private static final long MAX_TOKEN = (1L << 53) - 1;
 
     /** @param op one of {@link #OPS} */
     void serve(String op, JsonFields fields) {
@@ -71,10 +74,11 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
         Object id = fields.id();
         String queue = JsonRequests.queue(fields);
         String messageId = fields.required("messageId");
+        long token = fields.number("token", ThreadLocalRandom.current().nextLong(), 0, MAX_TOKEN);
         if (fields.problem() == null) {
             client.answer(
                     id,
-                    connection.ask(session -> session.decide(queue, messageId, decision)),
+                    connection.ask(session -> session.decide(queue, messageId, decision, token)),
                     outcome -> JsonFrames.op("decided", id)
                             .put(
                                     "outcome",

@@ -42,7 +42,7 @@ final class JsonRequestParser {
             "group producer seq overRate forget ack publish settle",
             "subscription filter where start expireAfterMs exclusive seek durable delete",
             "consumer consumerId prefetch prefetchBytes lastTag received tags outcome requeue postpone",
-            "messageId afterMs atMs owner checkAfterMs partition after",
+            "messageId afterMs atMs owner checkAfterMs partition after token",
             "maxMessages maxBytes waitMs leaseMs action receipts to count timeoutMs");
 
     /** A shared cache would retain thousands of names of 50,000 characters, also those of skipped fields. */

@@ -291,8 +291,8 @@ final class Session implements Operations {
     }
 
     @Override
-    public Future<DeferralOutcome> decide(String queue, String id, Decision decision) {
-        return deferred().decide(queue, id, decision);
+    public Future<DeferralOutcome> decide(String queue, String id, Decision decision, long token) {
+        return deferred().decide(queue, id, decision, token);
     }
 
     @Override

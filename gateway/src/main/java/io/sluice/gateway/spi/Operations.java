@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,8 +166,15 @@ public interface Operations {
      * Cancels a scheduled message, or commits or rolls back a prepared one. Such a message is published like any other,
      * with a {@link io.sluice.protocol.Deferral}. Needs the permission to publish to the queue. After
      * {@code UNAVAILABLE} it may have been applied, and a repeat tells.
+     *
+     * @param token random, and the same in each repeat. With it, a late repeat spares a newer message
      */
-    Future<DeferralOutcome> decide(String queue, String id, Decision decision);
+    Future<DeferralOutcome> decide(String queue, String id, Decision decision, long token);
+
+    /** For a client without a token, whose repeat applies to the message that waits under the id at that time. */
+    default Future<DeferralOutcome> decide(String queue, String id, Decision decision) {
+        return decide(queue, id, decision, ThreadLocalRandom.current().nextLong());
+    }
 
     /**
      * Lists the scheduled or the prepared messages of a queue. Needs the permission to consume it.

@@ -8,11 +8,16 @@ import io.sluice.protocol.Decision;
  * {@link Failure}.
  *
  * @param queue {@code group/queue}
+ * @param token random, and the same in each repeat of this decision, so that a late one spares a newer message
  */
-public record Decide(int requestId, Decision decision, String queue, String id) implements Frame {
+public record Decide(int requestId, Decision decision, String queue, String id, long token) implements Frame {
     static Frame read(BodyReader in) {
         return new Decide(
-                in.u32("requestId"), in.ordinal("decision", Decision.values()), in.string("queue"), in.string("id"));
+                in.u32("requestId"),
+                in.ordinal("decision", Decision.values()),
+                in.string("queue"),
+                in.string("id"),
+                in.i64("token"));
     }
 
     @Override
@@ -30,5 +35,6 @@ public record Decide(int requestId, Decision decision, String queue, String id) 
         out.writeInt(requestId).writeByte(decision.ordinal());
         BodyWriter.string(out, queue);
         BodyWriter.string(out, id);
+        out.writeLong(token);
     }
 }

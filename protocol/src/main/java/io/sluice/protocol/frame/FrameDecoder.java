@@ -28,6 +28,7 @@ public final class FrameDecoder {
     private final @Nullable UnaryOperator<ByteBuf> translation;
     private final BodyReader body = new BodyReader();
     private int maxFrameBytes;
+    private boolean oversized;
 
     /** The incomplete frame, its length field included; null between frames. */
     private @Nullable ByteBuf partial;
@@ -155,8 +156,14 @@ public final class FrameDecoder {
         return brokenType;
     }
 
+    /** Whether a frame above the size limit broke the stream. */
+    public boolean isOversized() {
+        return oversized;
+    }
+
     private boolean checkLength(int length) {
         if (length < 1 || length > maxFrameBytes) {
+            oversized = length > maxFrameBytes;
             broken = new BadFrame(
                     "frame length is " + Integer.toUnsignedString(length) + ", allowed are 1 to " + maxFrameBytes,
                     streamOffset);

@@ -84,7 +84,7 @@ final class SampleFrames {
 
     private Frame ofDeferral(FrameType type) {
         return switch (type) {
-            case DECIDE -> new Decide(u31(), Decision.values()[random.nextInt(3)], text(), text());
+            case DECIDE -> new Decide(u31(), Decision.values()[random.nextInt(3)], text(), text(), random.nextLong());
             case LIST_DEFERRED -> new ListDeferred(u31(), random.nextBoolean(), u31(), text(), text());
             case CHECK_PREPARED -> new CheckPrepared(u31(), u31(), text(), text());
             case DECIDED -> new Decided(u31(), DeferralOutcome.values()[random.nextInt(5)]);

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -216,7 +217,7 @@ class DeferredMessagesIT {
                         .get();
             }
         }
-        node.local().admin("DELETE", "/v1/tenants/" + tenant.name() + "/keys/app?force=true", "");
+        node.local().admin("DELETE", "/v1/tenants/" + tenant.name() + "/keys/app", "");
         try (SluiceClient narrow = node.connect(tenant.name(), key(tenant, "app", "publish:g/q"))) {
             BlockingQueue<String> asked = new LinkedBlockingQueue<>();
             narrow.checker("g", "shop", message -> {
@@ -311,6 +312,47 @@ class DeferredMessagesIT {
                 .isEqualTo(400);
         assertThat(post(tenant, "listPrepared", "{'queue':'q'}").getInteger("status"))
                 .isEqualTo(404);
+    }
+
+    @Test
+    void aLateRepeatOfACancelSparesTheNextMessageWithItsId(Tenant tenant) throws Exception {
+        tenant.createQueue("g/q");
+        SluiceClient client = tenant.connect();
+        Publisher publisher = client.publisher("g");
+        Deferral later = Deferral.afterDelay("a", HOUR.toMillis());
+        String cancel = "{'queue':'g/q','messageId':'a','token':%s}";
+        for (int i = 0; i < 2; i++) {
+            publisher.defer("q", keyed("a"), later).get();
+            assertThat(post(tenant, "cancel", cancel.formatted((1L << 53) - 1)))
+                    .isEqualTo(JsonObject.of("outcome", "cancelled"));
+        }
+        assertThat(client.listScheduled("g/q", "", 1).get().messages()).hasSize(1);
+        assertThat(post(tenant, "cancel", cancel.formatted(1L << 53)).getString("detail"))
+                .contains("token must be");
+
+        // Each new decision has a token of its own.
+        for (int i = 0; i < 2; i++) {
+            client.cancel("g/q", "a").get();
+            publisher.defer("q", keyed("a"), later).get();
+        }
+    }
+
+    @Test
+    void aPageAboveTheClientsFrameLimitFailsItsCall(Tenant tenant) throws Exception {
+        tenant.createQueue("g/q");
+        byte[] body = new byte[5_000];
+        new Random(1).nextBytes(body);
+        tenant.connect()
+                .publisher("g")
+                .defer("q", Message.of(body), Deferral.prepared("a", "shop", 0))
+                .get();
+        try (SluiceClient small =
+                SluiceClient.connect(tenant.options().maxFrameBytes(4_096).build())) {
+            refused(small.listPrepared("g/q", "", 1), "maxFrameBytes, which is 4096: raise it");
+            assertThatThrownBy(() -> small.checker("g", "shop", any -> Verdict.COMMIT))
+                    .hasMessageContaining("maxFrameBytes");
+            assertThat(small.rollBack("g/q", "a").get()).isEqualTo(DeferralOutcome.ROLLED_BACK);
+        }
     }
 
     @ParameterizedTest

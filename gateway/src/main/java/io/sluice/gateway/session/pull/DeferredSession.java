@@ -32,7 +32,6 @@ import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
@@ -62,11 +61,10 @@ public final class DeferredSession {
      * See {@link Operations#decide}. A decision costs as much as an ack, since each message gets one. One that
      * changes nothing costs an operation.
      */
-    public Future<DeferralOutcome> decide(String address, String id, Decision decision) {
+    public Future<DeferralOutcome> decide(String address, String id, Decision decision, long token) {
         requireName("id", id);
         QueueRef queue = resolve(address, scope.principal.permissions()::mayPublish, "publish to");
-        DecideCommand command = new DecideCommand(
-                queue.queueId(), decision, id, ThreadLocalRandom.current().nextLong());
+        DecideCommand command = new DecideCommand(queue.queueId(), decision, id, token);
         scope.flow.operations.settled(1);
         return send(scope.route(queue), command, TextHeap.bytes(id))
                 .recover(
