@@ -31,7 +31,10 @@ let isCut = false;
 const tokens = [];
 const Tapped = tapped({
   outgoing: (frame) => (frame.op === "commit" && tokens.push(frame.token), frame),
-  incoming: (frame) => ((isCut ||= lost.delete(frame.op)) ? cut() : frame),
+  incoming: (frame) => {
+    isCut ||= lost.delete(frame.op);
+    return isCut ? cut() : frame;
+  },
 });
 let socket;
 const cut = () => void socket.close();
