@@ -63,6 +63,8 @@ final class ScriptClients implements AutoCloseable {
         shutdowns.push(puller::shutdown);
         MQClientInstance instance = producer.getDefaultMQProducerImpl().getMqClientFactory();
         instance.getDefaultMQProducer().setSendMsgTimeout(TIMEOUT_MS);
+        // Sluice gives a route early if the creation of its topic is slow.
+        awaitDepth(topic, 0);
         // The client refuses SQL until a heartbeat has told it the broker's version.
         Waits.until("the first heartbeat", () -> {
             instance.updateTopicRouteInfoFromNameServer(topic);
