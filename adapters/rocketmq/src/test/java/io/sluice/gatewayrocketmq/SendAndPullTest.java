@@ -161,8 +161,8 @@ class SendAndPullTest {
                         "n NOT CONTAINS '%'", List.of("words"),
                         "NOT (n ENDSWITH 's')", List.of("words", "missing"),
                         "n IN ('n CONTAINS ''x''')", List.of("words"))
-                .forEach((sql, texts) -> assertThat(
-                                RocketRig.texts(client.pull(0, "sysFlag=4", "expressionType=SQL92", "subscription=" + sql)))
+                .forEach((sql, texts) -> assertThat(RocketRig.texts(
+                                client.pull(0, "sysFlag=4", "expressionType=SQL92", "subscription=" + sql)))
                         .as(sql)
                         .isEqualTo(texts));
     }

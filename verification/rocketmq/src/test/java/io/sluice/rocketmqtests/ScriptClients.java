@@ -61,8 +61,13 @@ final class ScriptClients implements AutoCloseable {
         puller = configure(new DefaultMQPullConsumer(script + "-pullers", broker.signer()), "");
         puller.start();
         shutdowns.push(puller::shutdown);
-        MQClientInstance instance = producer.getDefaultMQProducerImpl().getMqClientFactory();
-        instance.getDefaultMQProducer().setSendMsgTimeout(TIMEOUT_MS);
+        // This producer sends the dead letters of an ordered consumer.
+        producer.getDefaultMQProducerImpl()
+                .getMqClientFactory()
+                .getDefaultMQProducer()
+                .setSendMsgTimeout(TIMEOUT_MS);
+        MQClientInstance instance =
+                puller.getDefaultMQPullConsumerImpl().getRebalanceImpl().getmQClientFactory();
         // Sluice gives a route early if the creation of its topic is slow.
         awaitDepth(topic, 0);
         // The client refuses SQL until a heartbeat has told it the broker's version.

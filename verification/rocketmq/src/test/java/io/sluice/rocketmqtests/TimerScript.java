@@ -76,7 +76,8 @@ final class TimerScript implements BrokerScript {
                 message.getDeliverTimeMs() > 0 ? message.getDeliverTimeMs() : System.currentTimeMillis() + delayMs);
         SendResult sent = clients.producer.send(message, queue);
         ids.put(name, sent.getMsgId());
-        clients.note("%s: %s in queue %d".formatted(name, sent.getSendStatus(), sent.getMessageQueue().getQueueId()));
+        clients.note("%s: %s in queue %d"
+                .formatted(name, sent.getSendStatus(), sent.getMessageQueue().getQueueId()));
         String kind = message.getDelayTimeLevel() > 0 ? "a delay level" : "a timer";
         clients.note(kind + " can be recalled: " + (sent.getRecallHandle() != null));
         return sent;

@@ -33,8 +33,7 @@ public final class StoredForm {
     public static ByteBuffer write(RocketMessage message) {
         Map<String, String> headers = new LinkedHashMap<>();
         Map<String, String> internal = new LinkedHashMap<>();
-        message.properties()
-                .forEach((name, value) -> (isHeader(name, value) ? headers : internal).put(name, value));
+        message.properties().forEach((name, value) -> (isHeader(name, value) ? headers : internal).put(name, value));
         byte[] text = MessageProperties.encode(internal);
         ByteBuffer origin = ByteBuffer.allocate(HOST_AT + message.bornHost().length + text.length)
                 .putInt(message.flag())
