@@ -34,7 +34,7 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.support.MessageBuilder;
 
 /**
- * An application on RocketMQ's Spring starter, which sets only its address, its credentials, its groups and its timeout.
+ * An application on RocketMQ's Spring starter, which sets only its address, credentials, groups and timeout.
  *
  * <p>Arguments: the address, the access key and the secret. Each scenario prints "ok NAME" or "failed NAME".
  */
