@@ -124,8 +124,8 @@ final class LoadedGroup {
         return store.write(changes).onFailure(cause -> store.close()).map(response);
     }
 
-    private String head() {
-        return new Head(0, members.size(), ConsumerGroupEntries.ROCKETMQ_TYPE).value();
+    private Map<String, String> headChange() {
+        return GroupSessionState.changeWith(new Head(0, members.size(), ConsumerGroupEntries.ROCKETMQ_TYPE));
     }
 
     private Future<JsonObject> join(String client, JsonObject in) {
@@ -161,13 +161,14 @@ final class LoadedGroup {
     }
 
     private Future<JsonObject> store(String client, String entry, boolean changesList) {
-        return write(Map.of(MEMBER_PREFIX + client, entry, ConsumerGroupEntries.HEAD, head()), new JsonObject())
-                .onSuccess(done -> {
-                    if (changesList) {
-                        version++;
-                        wakeAll();
-                    }
-                });
+        Map<String, String> change = headChange();
+        change.put(MEMBER_PREFIX + client, entry);
+        return write(change, new JsonObject()).onSuccess(done -> {
+            if (changesList) {
+                version++;
+                wakeAll();
+            }
+        });
     }
 
     /** Responds to all watches, which their connections then repeat. */
@@ -226,7 +227,7 @@ final class LoadedGroup {
         if (changes.isEmpty()) {
             return Future.succeededFuture(new JsonObject());
         } else if (store.stored().head() == null) {
-            changes.put(ConsumerGroupEntries.HEAD, head());
+            changes.putAll(headChange());
         }
         return write(changes, new JsonObject());
     }

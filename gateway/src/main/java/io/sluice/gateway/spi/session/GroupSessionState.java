@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.Operations.SessionStateChange;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
+import io.sluice.protocol.ConsumerGroupEntries.Head;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.PresenceState;
 import io.sluice.protocol.TextHeap;
@@ -386,5 +387,10 @@ public final class GroupSessionState implements AdapterClient {
     @Override
     public void sessionStateLost(ErrorCode code, String reason) {
         close();
+    }
+
+    /** Returns a change that stores the head, and to which the caller may add entries. */
+    public static Map<String, String> changeWith(Head head) {
+        return new HashMap<>(StoredConsumerGroup.newHead(head));
     }
 }
