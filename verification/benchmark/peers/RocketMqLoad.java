@@ -23,7 +23,8 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.RPCHook;
 
 /**
- * Loads a broker through RocketMQ's Java client. It has its own JVM, since that client needs an older Netty than Sluice.
+ * Loads a broker through RocketMQ's Java client. It has its own JVM, since that client needs an older Netty than
+ * Sluice.
  *
  * <p>Arguments: the address, the access key, the secret, and the number of threads for single sends. An input line is a
  * topic and a number of seconds. The topic names the load: {@code single}, {@code batches} or {@code end-to-end}. The

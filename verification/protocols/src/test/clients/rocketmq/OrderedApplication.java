@@ -24,8 +24,8 @@ import org.apache.rocketmq.remoting.RPCHook;
  * Sends and consumes numbered messages in order, with RocketMQ's Java client 4.9 or 5.
  *
  * <p>Arguments: the address, the access key, the secret, and the name of both topic and consumer group. The input lines
- * are "consume NAME", "produce" and "stop". It prints "confirmed KEY NUMBER", "consumed NAME KEY NUMBER", "stopped", and
- * "overlap" if two consumers process a key at once.
+ * are "consume NAME", "produce" and "stop". It prints "confirmed KEY NUMBER", "consumed NAME KEY NUMBER", "stopped",
+ * and "overlap" if two consumers process a key at once.
  */
 final class OrderedApplication {
     private static final int KEY_COUNT = 4;

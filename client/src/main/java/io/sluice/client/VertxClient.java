@@ -209,7 +209,9 @@ public final class VertxClient {
         });
     }
 
-    /** The blocking client on the same connection, for transactions, pull receives and new keys. Not for event loops. */
+    /**
+     * The blocking client on the same connection, for transactions, pull receives and new keys. Not for event loops.
+     */
     public SluiceClient unwrap() {
         return client;
     }

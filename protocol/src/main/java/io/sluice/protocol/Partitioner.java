@@ -39,8 +39,8 @@ public record Partitioner(int count, String orderHeader, String idHeader, String
     }
 
     /**
-     * The same for a message in wire form, whose fields lie within it. One with a {@link Deferral} waits at partition 0,
-     * and gets its own partition afterwards.
+     * The same for a message in wire form, whose fields lie within it. One with a {@link Deferral} waits at partition
+     * 0, and gets its own partition afterwards.
      */
     public int partition(ByteBuffer messages, int position) {
         return Deferral.isIn(messages, position) ? 0 : finalPartition(messages, position);

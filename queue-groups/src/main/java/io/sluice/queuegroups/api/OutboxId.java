@@ -43,8 +43,8 @@ public record OutboxId(long tenantId, long groupId, long toGroupId, long toQueue
     }
 
     /**
-     * Returns the {@code toQueueId} for deferred messages that belong to partition 0. It is like the outbox for wills, but its
-     * FORWARD assigns no partitions.
+     * Returns the {@code toQueueId} for deferred messages that belong to partition 0. It is like the outbox for wills,
+     * but its FORWARD assigns no partitions.
      */
     public static long forFirstPartition(long queueId) {
         return queueId | WILLS | FIRST_PARTITION;

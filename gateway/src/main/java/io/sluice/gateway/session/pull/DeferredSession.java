@@ -206,7 +206,9 @@ public final class DeferredSession {
         }
     }
 
-    /** Stops retransmitting the pending commands, which the shard may still apply, and completes none of their futures. */
+    /**
+     * Stops retransmitting the pending commands, which the shard may still apply, and completes none of their futures.
+     */
     public void end() {
         calls.forEach(ShardCall::cancel);
         requests.end();

@@ -6,8 +6,8 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 
 /**
- * Cancels a scheduled message of a home group, or commits or rolls back a prepared one. The response is a number, as for
- * a redrive: the ordinal of a {@link DeferralOutcome}, plus {@link #UNCHANGED}.
+ * Cancels a scheduled message of a home group, or commits or rolls back a prepared one. The response is a number, as
+ * for a redrive: the ordinal of a {@link DeferralOutcome}, plus {@link #UNCHANGED}.
  *
  * <p>Layout 6: {@code u64 queueId, u8 decision, u64 requestId, string id}.
  *

@@ -112,8 +112,8 @@ final class QueueCommands {
     }
 
     /**
-     * Closes the clients of a removed queue, and drops its messages, including those that are deferred, parked or wait for
-     * its other partitions. Emits their number unless it is 0, because the queue's statistics can no longer be read
+     * Closes the clients of a removed queue, and drops its messages, including those that are deferred, parked or wait
+     * for its other partitions. Emits their number unless it is 0, because the queue's statistics can no longer be read
      * afterwards.
      */
     void close(Queue queue, String why) {

@@ -294,7 +294,9 @@ public final class PartitionOutboxes {
         return ids(queue).map(id -> outboxes.drop(id, releases)).sum();
     }
 
-    /** Returns whether the queue's parked messages may belong to any partition, so a purge of partition 0 leaves them. */
+    /**
+     * Returns whether the queue's parked messages may belong to any partition, so a purge of partition 0 leaves them.
+     */
     boolean parksForAll(QueueDefinition queue) {
         return isHomeGroup && queue.partitions() > 1 && context.shard().has(FormatFeature.DEFERRED_MESSAGES);
     }

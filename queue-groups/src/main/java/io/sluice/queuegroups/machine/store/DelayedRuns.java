@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * never overtake each other. In that deque, {@link Run#readyMs} is the arrival time instead of the due time. The
  * exception is a run whose own TTL ends within the queue's delay: it waits in a bucket until its expiry.
  *
- * <p>Scheduled messages use an {@linkplain #ordered ordered} instance, which keeps the order of all runs with the same due
- * time, and can find a run.
+ * <p>Scheduled messages use an {@linkplain #ordered ordered} instance, which keeps the order of all runs with the same
+ * due time, and can find a run.
  *
  * <p>Runs of format version 1 do not store their due time. They leave at the end of the span that contains it.
  */

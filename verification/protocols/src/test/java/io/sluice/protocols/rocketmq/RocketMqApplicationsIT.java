@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Applications on RocketMQ's clients, each in its own JVM with its client's libraries, on the plan {@code standard}. */
+/**
+ * Applications on RocketMQ's clients, each in its own JVM with its client's libraries, on the plan {@code standard}.
+ */
 @ExtendWith(SharedNodes.class)
 final class RocketMqApplicationsIT {
     private static final String GROUP = "rocketmq";

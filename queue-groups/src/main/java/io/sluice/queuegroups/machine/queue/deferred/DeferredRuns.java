@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
 /**
  * Stores what the machine must know of a deferred message in the fields of its run, which no queue interprets yet. The
  * id itself stays in the log. Its 64-bit hash replaces it, in {@link Run#key} and {@link Run#lane}.
- * {@link Run#priorityLane} has the partition, and above it the number of partitions for which the message's key chose it.
+ * {@link Run#priorityLane} has the partition, and above it the number of partitions for which the message's key chose
+ * it.
  */
 public final class DeferredRuns {
     private DeferredRuns() {}
@@ -31,7 +32,9 @@ public final class DeferredRuns {
         return ByteBuffer.wrap(MappedNames.sha256(text)).getLong();
     }
 
-    /** Returns the run in which one new message waits. Messages that may go to any partition are spread by their ids. */
+    /**
+     * Returns the run in which one new message waits. Messages that may go to any partition are spread by their ids.
+     */
     public static Run of(NewRun message, ByteBuffer entry, Deferral deferral, QueueDefinition queue) {
         long hash = hashOf(deferral.id(), deferral.isPrepared());
         int partition = deferral.partition();
@@ -72,8 +75,8 @@ public final class DeferredRuns {
     }
 
     /**
-     * Returns the message's partition. Returns {@link Partitioner#ANY} if its key must choose when it leaves its outbox:
-     * if the queue had only one partition, or has another number of them now.
+     * Returns the message's partition. Returns {@link Partitioner#ANY} if its key must choose when it leaves its
+     * outbox: if the queue had only one partition, or has another number of them now.
      */
     public static int partitionIn(Run waiting, int partitionCount) {
         int chosenAmong = waiting.priorityLane() / Partitions.MAX_COUNT;

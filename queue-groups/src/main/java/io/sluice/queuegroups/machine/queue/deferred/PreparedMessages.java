@@ -111,8 +111,8 @@ public final class PreparedMessages {
     }
 
     /**
-     * Takes the next check of an overdue message, or parks the message if it has had all its checks. Returns whether the caller
-     * is to ask the owner.
+     * Takes the next check of an overdue message, or parks the message if it has had all its checks. Returns whether
+     * the caller is to ask the owner.
      *
      * @param checkCount the number of checks that the caller has seen. So only one of several callers gets the check
      */

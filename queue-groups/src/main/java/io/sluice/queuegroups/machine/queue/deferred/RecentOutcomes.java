@@ -9,8 +9,9 @@ import it.unimi.dsi.fastutil.longs.Long2LongLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2LongMap;
 
 /**
- * The outcomes of the latest deferred messages of one queue, by the hash of the id. They let a repeated or late decision
- * learn what has happened. A forgotten outcome becomes {@link DeferralOutcome#UNKNOWN}, so no response is ever false.
+ * The outcomes of the latest deferred messages of one queue, by the hash of the id. They let a repeated or late
+ * decision learn what has happened. A forgotten outcome becomes {@link DeferralOutcome#UNKNOWN}, so no response is ever
+ * false.
  */
 public final class RecentOutcomes {
     public static final int MAX_COUNT = 10_000;

@@ -26,13 +26,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled messages of one queue. They wait in {@link DelayedRuns}, as delayed messages do, and an index finds each
- * by the hash of its id. The owner acquires and releases the messages.
+ * The scheduled messages of one queue. They wait in {@link DelayedRuns}, as delayed messages do, and an index finds
+ * each by the hash of its id. The owner acquires and releases the messages.
  *
- * <p><em>Invariants:</em> the index has exactly the waiting runs. It is derived state, and only queries iterate over it.
+ * <p><em>Invariants:</em> the index has exactly the waiting runs. It is derived state, and only queries iterate over
+ * it.
  */
 public final class ScheduledMessages {
-    /** The index consists of {@code 1 << INDEX_BITS} hash tables, since growing one large table would block the machine. */
+    /**
+     * The index consists of {@code 1 << INDEX_BITS} hash tables, since growing one large table would block the machine.
+     */
     private static final int INDEX_BITS = 6;
 
     private static final int TABLE_HEAP_BYTES = 250;
