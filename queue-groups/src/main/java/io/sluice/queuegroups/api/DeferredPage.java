@@ -49,6 +49,11 @@ public record DeferredPage(List<Item> items, Cursor next) {
         public static Query of(long tenantId, QueueId queue, Part part, Cursor after, int maxCount, boolean whole) {
             return new Query(tenantId, queue.groupId(), queue.queueId(), part, after, maxCount, "", "", whole);
         }
+
+        /** Returns {@code maxCount} within the limits of a page. */
+        public int pageSize() {
+            return Math.max(1, Math.min(maxCount, MAX_COUNT));
+        }
     }
 
     /**

@@ -48,7 +48,7 @@ public final class DeferredQueries {
     /** Returns the messages of one page, or null if the group or the queue does not exist. */
     public @Nullable List<Found> page(DeferredPage.Query query, long nowMs) {
         Queues queues = queuesOf(query.groupId());
-        int max = Math.max(1, Math.min(query.maxCount(), DeferredPage.MAX_COUNT));
+        int max = query.pageSize();
         if (queues == null) {
             return null;
         } else if (query.part() == DeferredPage.Part.OVERDUE) {

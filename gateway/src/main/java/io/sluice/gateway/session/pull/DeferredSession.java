@@ -96,7 +96,7 @@ public final class DeferredSession {
 
     /**
      * See {@link Operations#checkPrepared}. It does not wait for the delivery rate, which busy consumers could keep
-     * exhausted. The limit of checks limits what it reads.
+     * exhausted. It reads little, since each message gets a limited number of checks.
      */
     public Future<List<Item>> check(String group, String owner, int maxMessages) {
         requireName("owner", owner);

@@ -26,7 +26,7 @@ public record DeferredReader(PeekReader peeks) {
             stored.add(
                     new StoredMessage(stored.size() + 1L, run.index(), run.ordinal(), run.bytes(), 0, 0, 0, 0, null));
         }
-        int max = Math.max(1, Math.min(query.maxCount(), DeferredPage.MAX_COUNT));
+        int max = query.pageSize();
         Peek peek = new Peek(
                 query.tenantId(), query.groupId(), query.queueId(), Peek.Part.DELAYED, 0, max, true, query.whole());
         return peeks.read(peek, stored)
