@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
 final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
-    /** Of one connection. A consumer has one for each of its partitions. */
+    /** Of one connection: pulls, and as many other requests. A consumer has a pull for each of its partitions. */
     private static final int MAX_OPEN_REQUESTS = 16_384;
 
-    /** So many requests need no room in the heap account. */
+    /** So many pulls need no room in the heap account, and as many other requests. */
     private static final int FREE_REQUESTS = 16;
 
     private static final int REQUEST_HEAP_BYTES = 600;
@@ -49,7 +49,8 @@ final class Requests {
     private final SendBacks sendBacks;
 
     private @Nullable Promise<Void> stored;
-    private int openCount;
+    private int pullCount;
+    private int otherCount;
     private int storingCount;
 
     Requests(RocketLink link, Topics topics) {
@@ -82,20 +83,28 @@ final class Requests {
                 || head.code() == RequestCode.CONSUMER_SEND_MSG_BACK;
         long bytes = REQUEST_HEAP_BYTES + (isSend(head) ? 0 : (long) PARSED_GROWTH * request.body().length);
         Future<Response> response = Future.succeededFuture().compose(begun -> {
-            admit(isSigned, bytes);
+            admit(head, isSigned, bytes);
             return handle(request);
         });
         if (response.isComplete()) {
             respond(head, response);
             return;
         }
+        // The client repeats a refused pull, but not every other request. So further ones wait in its socket.
+        boolean pauses = !isPull(head) && refusal(otherCount, bytes) != null;
+        if (pauses) {
+            link.input.pause(true);
+        }
         HeapCharge heap = link.core.heap().part(bytes);
-        openCount++;
+        countOpen(head, 1);
         storingCount += stores ? 1 : 0;
         response.onComplete(outcome -> {
             heap.close();
-            openCount--;
+            countOpen(head, -1);
             respond(head, outcome);
+            if (pauses) {
+                link.input.pause(false);
+            }
             if (stores && --storingCount == 0 && stored != null) {
                 Promise<Void> waiting = stored;
                 stored = null;
@@ -104,28 +113,42 @@ final class Requests {
         });
     }
 
-    private void admit(boolean isSigned, long bytes) {
+    private void countOpen(Command request, int change) {
+        if (isPull(request)) {
+            pullCount += change;
+        } else {
+            otherCount += change;
+        }
+    }
+
+    private void admit(Command request, boolean isSigned, long bytes) {
         if (!isSigned) {
             throw Declined.of(
                     ErrorCode.FORBIDDEN,
                     "the signature is wrong, or is not of the key that opened the connection:"
                             + " give each key its own instanceName");
-        } else if (openCount >= MAX_OPEN_REQUESTS) {
-            throw Declined.of(
-                    ErrorCode.THROTTLED,
-                    "the connection has " + MAX_OPEN_REQUESTS + " open requests: wait for responses");
         }
-        String refusal = openCount < FREE_REQUESTS ? null : link.core.heap().refusal(bytes);
+        String refusal = isPull(request) ? refusal(pullCount, bytes) : null;
         if (refusal != null) {
             throw Declined.of(ErrorCode.THROTTLED, refusal);
         }
+    }
+
+    /** Returns why no further request of one kind has room, or null. */
+    private @Nullable String refusal(int openCount, long bytes) {
+        if (openCount >= MAX_OPEN_REQUESTS) {
+            return "the connection has " + MAX_OPEN_REQUESTS
+                    + " open pulls: give further consumers another instanceName";
+        }
+        return openCount < FREE_REQUESTS ? null : link.core.heap().refusal(bytes);
     }
 
     private Future<Response> handle(Command request) {
         return switch (request.code()) {
             case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE ->
                 sends.send(new SendRequest(request));
-            case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE -> pulls.pull(request);
+            case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE ->
+                topics.afterCreation(request.text("topic")).compose(done -> pulls.pull(request));
             case RequestCode.UPDATE_CONSUMER_OFFSET -> offsets.update(request);
             case RequestCode.CONSUMER_SEND_MSG_BACK -> sendBacks.sendBack(request);
             case RequestCode.END_TRANSACTION -> transactions.end(request);
@@ -133,7 +156,8 @@ final class Requests {
             case RequestCode.GET_MIN_OFFSET,
                     RequestCode.GET_MAX_OFFSET,
                     RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
-                    RequestCode.GET_EARLIEST_MSG_STORETIME -> offsets.search(request);
+                    RequestCode.GET_EARLIEST_MSG_STORETIME ->
+                topics.afterCreation(request.text("topic")).compose(done -> offsets.search(request));
             default -> handleOperation(request);
         };
     }

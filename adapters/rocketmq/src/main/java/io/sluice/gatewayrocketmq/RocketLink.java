@@ -2,6 +2,7 @@ package io.sluice.gatewayrocketmq;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class RocketLink extends WiredClient {
-    /** How long the messages of a client that has left may wait for a rate. */
+    /** How long a connection that the node ends waits for the outcomes of its messages. */
     private static final int MAX_DRAIN_MS = 30_000;
 
     private static final LinkTraits TRAITS =
@@ -54,6 +55,7 @@ final class RocketLink extends WiredClient {
     private boolean awaitsReader;
     private boolean hungUp;
     private boolean sentAway;
+    private long hungUpMs;
 
     RocketLink(RocketLoop loop, Wire wire) {
         super(loop.services, wire, loop.meters, TRAITS);
@@ -224,6 +226,8 @@ final class RocketLink extends WiredClient {
     @Override
     public boolean hungUp() {
         hungUp = true;
+        hungUpMs = loop.nowMs();
+        core.permitSilence(0);
         if (requests != null) {
             requests.clientLeft();
             writable();
@@ -239,7 +243,24 @@ final class RocketLink extends WiredClient {
         }
         requests.endGroups(!sentAway);
         requests.stored().onComplete(done -> gateway.atEndOfTurn(this::finish));
-        gateway.after(MAX_DRAIN_MS, this::finish);
+        finishLater();
+    }
+
+    /** One-way sends wait for a rate also after their client has left. */
+    @Override
+    public boolean isDraining() {
+        return isStoring() && !gateway.hasEnded() && loop.nowMs() - hungUpMs < Hold.MAX_MS;
+    }
+
+    /** In short steps, since a timer keeps the connection in memory. */
+    private void finishLater() {
+        gateway.after(MAX_DRAIN_MS, () -> {
+            if (isDraining()) {
+                finishLater();
+            } else {
+                finish();
+            }
+        });
     }
 
     private void finish() {

@@ -52,7 +52,8 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
                                             topic,
                                             0,
                                             message.retried(),
-                                            Deferral.afterDelay(Transactions.idOf(Sends.newId()), delayMs))
+                                            Deferral.afterDelay(Transactions.idOf(Sends.newId()), delayMs),
+                                            false)
                                     .map(Response.OK));
         });
     }

@@ -3,8 +3,8 @@ package io.sluice.gatewayrocketmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.NetUtil;
-import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AppendLanes;
+import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
@@ -19,10 +19,11 @@ import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.Message;
+import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
@@ -32,6 +33,8 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the sends and recalls of one connection. A plain message is appended to its partition. A delayed or half
@@ -41,7 +44,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class Sends {
-    private static final int RETRY_MS = 100;
+    /** What a retry adds beside the name of the first topic: two properties, and the delay. */
+    private static final int RETRY_ROOM_BYTES = 256;
 
     private final RocketLink link;
     private final Topics topics;
@@ -49,6 +53,7 @@ final class Sends {
     private final Transactions transactions;
     private final MessageCodec codec;
     private final AppendLanes lanes;
+    private final DeferredPublisher deferred;
     private final byte[] bornHost;
 
     Sends(RocketLink link, Topics topics, Groups groups, Transactions transactions, MessageCodec codec) {
@@ -58,6 +63,7 @@ final class Sends {
         this.transactions = transactions;
         this.codec = codec;
         this.lanes = new AppendLanes(link.gateway, link.input::pause);
+        this.deferred = new DeferredPublisher(link);
         this.bornHost = Objects.requireNonNullElse(
                 NetUtil.createByteArrayFromIpAddressString(link.wire.remoteHost()), new byte[Integer.BYTES]);
     }
@@ -68,27 +74,37 @@ final class Sends {
     }
 
     Future<Response> send(SendRequest request) {
-        try {
-            String name = request.topic();
-            topics.requirePublish(name);
-            List<RocketMessage> messages = request.messages(
-                    link.loop.bodies.plain(link, request.command().body(), request.systemFlag()), bornHost);
-            if (request.isBatch() && (Topics.isRetry(name) || messages.stream().anyMatch(this::waits))) {
-                throw Declined.illegal(
-                        "a batch cannot have delayed, transactional or retried messages: send them singly");
-            }
-            Target target = new Target(request.partition(), request.command().isOneWay(), request.producerGroup());
-            Future<String> chosen = Topics.isRetry(name)
-                    ? retryTarget(name, messages.get(0), request.maxRetries())
-                    : Future.succeededFuture(name);
-            return holding(messages, chosen.compose(topics::getOrCreate))
-                    .compose(topic ->
-                            store(topic, target, messages, !topic.name().equals(name)));
-        } catch (Declined declined) {
-            link.core.countRejected(
-                    declined.code == ResponseCode.NO_PERMISSION ? ErrorCode.FORBIDDEN : ErrorCode.BAD_FRAME, 1);
-            throw declined;
+        return Future.succeededFuture()
+                .compose(begun -> {
+                    topics.requirePublish(request.topic());
+                    return link.loop.bodies.plain(link, request.command().body(), request.systemFlag());
+                })
+                .map(body -> messages(request, body))
+                .onFailure(cause -> link.core.countRejected(
+                        cause instanceof Declined declined && declined.code == ResponseCode.NO_PERMISSION
+                                ? ErrorCode.FORBIDDEN
+                                : ErrorCode.BAD_FRAME,
+                        1))
+                .compose(messages -> send(request, messages));
+    }
+
+    private List<RocketMessage> messages(SendRequest request, byte[] body) {
+        List<RocketMessage> messages = request.messages(body, bornHost);
+        if (request.isBatch()
+                && (Topics.isRetry(request.topic()) || messages.stream().anyMatch(this::waits))) {
+            throw Declined.illegal("a batch cannot have delayed, transactional or retried messages: send them singly");
         }
+        return messages;
+    }
+
+    private Future<Response> send(SendRequest request, List<RocketMessage> messages) {
+        String name = request.topic();
+        Target target = new Target(request.partition(), request.command().isOneWay(), request.producerGroup());
+        Future<String> chosen = Topics.isRetry(name)
+                ? retryTarget(name, messages.get(0), request.maxRetries())
+                : Future.succeededFuture(name);
+        return holding(messages, chosen.compose(topics::getOrCreate))
+                .compose(topic -> store(topic, target, messages, !topic.name().equals(name)));
     }
 
     /** @param partition negative for any */
@@ -139,7 +155,7 @@ final class Sends {
         fields.put("queueId", Integer.toString(partition));
         fields.put("transactionId", first.property(MessageProperties.UNIQUE_KEY));
         if (!isDead && waits(first)) {
-            return defer(topic, partition, first, target.producerGroup, fields).map(done -> Response.of(fields));
+            return defer(topic, partition, first, target, fields).map(done -> Response.of(fields));
         }
         int count = messages.size();
         return append(topic, partition, messages, target.oneWay).map(offset -> {
@@ -157,7 +173,7 @@ final class Sends {
     Future<Long> append(Topic topic, int partition, List<RocketMessage> messages, boolean oneWay) {
         QueueAddress address = topic.address(partition);
         List<ByteBuffer> stored = messages.stream()
-                .map(each -> checked(StoredForm.write(each), messages.size()))
+                .map(each -> storedForm(topic, each, null, messages.size()))
                 .toList();
         long bytes = stored.stream().mapToLong(ByteBuffer::remaining).sum();
         if (bytes > link.gateway.maxPublishBytes()) {
@@ -174,13 +190,29 @@ final class Sends {
         return lanes.append(address, stored.size(), all, oneWay).map(offset -> offset - 1);
     }
 
-    /** @param count how many messages a refusal concerns */
-    private ByteBuffer checked(ByteBuffer message, int count) {
-        if (message.remaining() > link.core.maxMessageBytes()) {
-            link.core.countRejected(ErrorCode.TOO_LARGE, count);
-            throw tooLarge(link.core.maxMessageBytes());
+    /**
+     * A first send leaves room for what its retry adds. A retried message may be of another protocol, or older than the
+     * quota, so it is compressed if it does not fit otherwise.
+     *
+     * @param count how many messages a refusal concerns
+     */
+    private ByteBuffer storedForm(Topic topic, RocketMessage message, @Nullable Deferral deferral, int count) {
+        boolean isRetried = !message.property(MessageProperties.RETRY_TOPIC).isEmpty();
+        int maxBytes = link.core.maxMessageBytes()
+                - (isRetried ? 0 : RETRY_ROOM_BYTES + topic.name().length());
+        Function<Message, ByteBuffer> encoder = plain ->
+                deferral == null ? MessageWriter.toBuffer(plain) : deferral.attachTo(MessageWriter.toBuffer(plain));
+        Message plain = StoredForm.toMessage(message);
+        ByteBuffer stored = encoder.apply(plain);
+        if (isRetried && stored.remaining() > maxBytes) {
+            link.worked(stored.remaining());
+            stored = encoder.apply(PlainBodies.compressed(plain));
         }
-        return message;
+        if (stored.remaining() > maxBytes) {
+            link.core.countRejected(ErrorCode.TOO_LARGE, count);
+            throw tooLarge(Math.max(0, maxBytes));
+        }
+        return stored;
     }
 
     /**
@@ -188,7 +220,7 @@ final class Sends {
      * the message's id and the topic's id.
      */
     private Future<Void> defer(
-            Topic topic, int partition, RocketMessage message, String producerGroup, Map<String, String> fields) {
+            Topic topic, int partition, RocketMessage message, Target target, Map<String, String> fields) {
         long number = newId();
         String id = Transactions.idOf(number);
         long nowMs = link.loop.node.nowMs().getAsLong();
@@ -200,8 +232,8 @@ final class Sends {
                 throw Declined.illegal("a transactional message cannot have a delay: remove the delay");
             }
             // The message stays marked as half, since only then do consumers get its transaction id.
-            deferral = Deferral.prepared(id, producerGroup, Delays.firstCheckMs(message));
-            transactions.prepared(producerGroup);
+            deferral = Deferral.prepared(id, target.producerGroup, Delays.firstCheckMs(message));
+            transactions.prepared(target.producerGroup);
         } else if (deferral == null) {
             // Its time has come within this request.
             deferral = Deferral.afterDelay(id, 0);
@@ -212,7 +244,7 @@ final class Sends {
             String handle = String.join(" ", "v1", topic.name(), Topics.BROKER, Long.toString(dueMs), key, id);
             fields.put("recallHandle", Base64.getUrlEncoder().encodeToString(handle.getBytes(UTF_8)));
         }
-        return defer(topic, partition, message, deferral);
+        return defer(topic, partition, message, deferral, target.oneWay);
     }
 
     static long newId() {
@@ -220,44 +252,13 @@ final class Sends {
     }
 
     /** Completes when the message is stored, and waits. */
-    Future<Void> defer(Topic topic, int partition, RocketMessage message, Deferral deferral) {
+    Future<Void> defer(Topic topic, int partition, RocketMessage message, Deferral deferral, boolean oneWay) {
         Deferral placed = deferral.inPartition(topic.existing(partition));
         String problem = placed.problem();
         if (problem != null) {
             throw Declined.illegal(problem);
         }
-        Promise<Void> stored = Promise.promise();
-        publish(topic.address(), checked(placed.attachTo(StoredForm.write(message)), 1), link.loop.nowMs(), stored);
-        return stored.future();
-    }
-
-    /** Retries through an election. If an earlier attempt was stored after all, its id refuses the next one. */
-    private void publish(QueueAddress queue, ByteBuffer message, long sinceMs, Promise<Void> stored) {
-        link.gateway.publisher.publishOrRefuse(queue, message.duplicate(), refusal -> {
-            if (refusal == null || refusal.code == ErrorCode.ALREADY_EXISTS) {
-                stored.complete();
-            } else if (link.loop.nowMs() - sinceMs < patienceMs(refusal)
-                    && link.wire.inflow().hasRoomFor(message.remaining())) {
-                link.wire.inflow().hold(message.remaining());
-                link.gateway.after(RETRY_MS, () -> {
-                    link.wire.inflow().hold(-message.remaining());
-                    if (!link.gateway.hasEnded()) {
-                        publish(queue, message, sinceMs, stored);
-                    }
-                });
-            } else {
-                stored.fail(refusal);
-            }
-        });
-    }
-
-    /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
-    private int patienceMs(Refusal refusal) {
-        return switch (refusal.code) {
-            case UNAVAILABLE, NOT_FOUND -> AppendLanes.MAX_OUTAGE_MS;
-            case THROTTLED -> refusal.ofRate || link.core.publishHold() != null ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
-            default -> 0;
-        };
+        return deferred.publish(topic.address(), storedForm(topic, message, placed, 1), oneWay);
     }
 
     /** Serves RECALL_MESSAGE. The handle has RocketMQ's five words, which clients parse, and then the id. */

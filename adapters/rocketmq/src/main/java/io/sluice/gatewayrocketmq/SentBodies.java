@@ -5,7 +5,7 @@ import io.sluice.gateway.spi.session.Inflation.Codec;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gateway.spi.session.ScratchBytes;
 import io.sluice.gatewayrocketmq.wire.Declined;
-import io.sluice.protocol.ErrorCode;
+import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +23,13 @@ final class SentBodies {
     private final Inflation inflation = new Inflation();
     private final ScratchBytes<Declined> scratch = new ScratchBytes<>(Sends::tooLarge);
 
-    /** Returns the body without compression, or throws {@link Declined}. The caller must charge it in this turn. */
-    byte[] plain(RocketLink link, byte[] body, int systemFlag) {
+    /**
+     * Completes with the body without compression, which the caller must charge at once. While it waits for memory, no
+     * further request is read. It throws {@link Declined}, or fails with that.
+     */
+    Future<byte[]> plain(RocketLink link, byte[] body, int systemFlag) {
         if ((systemFlag & COMPRESSED) == 0) {
-            return body;
+            return Future.succeededFuture(body);
         }
         Codec codec = switch ((systemFlag >> CODEC_SHIFT) & 7) {
             case 0, 3 -> Codec.ZLIB;
@@ -34,25 +37,39 @@ final class SentBodies {
             case 2 -> Codec.ZSTD;
             default -> throw Declined.illegal("the compression is unknown: use zlib, LZ4 or zstd");
         };
+        return plain(link, codec, body, Math.max(MIN_ROOM_BYTES, (long) LIKELY_RATIO * body.length));
+    }
+
+    private Future<byte[]> plain(RocketLink link, Codec codec, byte[] body, long likelyBytes) {
         int maxBytes = link.core.maxMessageBytes();
-        long roomBytes = Math.max(MIN_ROOM_BYTES, (long) LIKELY_RATIO * body.length);
-        while (true) {
-            byte[] plain = inflate(link, codec, body, (int) Math.min(roomBytes, maxBytes));
+        int roomBytes = (int) Math.min(likelyBytes, maxBytes);
+        return reserve(link, roomBytes, body.length).compose(room -> {
+            byte[] plain = inflate(link, codec, body, room, roomBytes);
             if (plain != null) {
-                return plain;
+                return Future.succeededFuture(plain);
             } else if (roomBytes >= maxBytes) {
                 throw Sends.tooLarge(maxBytes);
             }
-            roomBytes *= LIKELY_RATIO;
+            return plain(link, codec, body, likelyBytes * LIKELY_RATIO);
+        });
+    }
+
+    /** @param heldBytes are charged during a wait */
+    private static Future<Reservation> reserve(RocketLink link, int bytes, int heldBytes) {
+        Future<Reservation> room = Reservation.awaitInput(link.wire, bytes);
+        if (!room.isComplete()) {
+            link.input.pause(true);
+            link.wire.inflow().hold(heldBytes);
+            room.onComplete(ended -> {
+                link.wire.inflow().hold(-heldBytes);
+                link.input.pause(false);
+            });
         }
+        return room;
     }
 
     /** Returns null if the body grows beyond that size. */
-    private byte @Nullable [] inflate(RocketLink link, Codec codec, byte[] body, int maxBytes) {
-        Reservation room = Reservation.forInput(link.wire, maxBytes, null);
-        if (room == null) {
-            throw Declined.of(ErrorCode.THROTTLED, "the node has no memory to decompress the message: send it again");
-        }
+    private byte @Nullable [] inflate(RocketLink link, Codec codec, byte[] body, Reservation room, int maxBytes) {
         scratch.begin(maxBytes);
         try {
             room.spend(maxBytes);

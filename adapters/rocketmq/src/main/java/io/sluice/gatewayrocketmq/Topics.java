@@ -215,6 +215,12 @@ final class Topics {
         return created;
     }
 
+    /** Completes when this client's creation of the topic has ended, since its route may have been sent earlier. */
+    Future<Void> afterCreation(String name) {
+        Future<Topic> created = pending.get(name);
+        return created == null ? Future.succeededFuture() : created.mapEmpty();
+    }
+
     private static int newPartitions(String name) {
         return isRetry(name) || name.startsWith(DEAD_LETTER_PREFIX) ? 1 : NEW_PARTITIONS;
     }
@@ -263,7 +269,7 @@ final class Topics {
 
     /**
      * Serves GET_ROUTEINFO_BY_TOPIC. A retry topic has a route before it exists, so only groups with failures use up
-     * a queue. A topic whose creation is slow gets its route early, since sends wait for it.
+     * a queue. A topic whose creation is slow gets its route early, since sends and pulls wait for it.
      */
     Future<Response> route(String name) {
         if (name.equals(TEMPLATE)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.sluice.queuegroups.api.CommandType;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -143,5 +144,23 @@ class ConsumerGroupTest {
         rig.coordinator = "2";
         rig.node.passEverywhere(2_000);
         assertThat(offset(b)).isEqualTo("9");
+    }
+
+    @Test
+    void aGroupWithoutRoomKeepsItsMembersAndEndsItsLeases() {
+        a.heartbeat("a".repeat(255), "SQL92", "n = '" + "x".repeat(1_000) + "'");
+        assertThat(locks(a, "gone")).isTrue();
+        rig.node.passEverywhere(1_000);
+        int before = notifications(a);
+        int claims = rig.node.shards.count(CommandType.CLAIM);
+        rig.node.shards.flagOverLimit(CommandType.CHANGE_PRESENCE);
+        String join = JsonObject.of("clientID", "b", "consumerDataSet", JsonArray.of(JsonObject.of("groupName", "g")))
+                .encode();
+        assertThat(b.ask(RequestCode.HEART_BEAT, join).getRemark()).contains("no room");
+        rig.node.passEverywhere(20_000);
+
+        assertThat(members(a)).hasSize(1);
+        assertThat(notifications(a)).isEqualTo(before);
+        assertThat(rig.node.shards.count(CommandType.CLAIM)).isEqualTo(claims);
     }
 }

@@ -136,7 +136,7 @@ class RocketConnectionTest {
             }
             Throwable thrown = catchThrowable(() -> {
                 Command command = CommandCodec.read(frame);
-                new SendRequest(command).messages(command.body(), new byte[4]).forEach(StoredForm::write);
+                new SendRequest(command).messages(command.body(), new byte[4]).forEach(StoredForm::toMessage);
             });
             assertThat(thrown == null || thrown instanceof Declined)
                     .as("seed %d: %s", seed, thrown)

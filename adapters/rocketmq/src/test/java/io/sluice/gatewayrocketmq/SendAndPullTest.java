@@ -200,7 +200,8 @@ class SendAndPullTest {
     void otherProtocolsSeeKeysTagsAndPropertiesButNothingInternal() {
         Map<String, String> properties = MessageProperties.parse(
                 MessageDecoder.messageProperties2String(Map.of("KEYS", "k", "TAGS", "t", "own", "é", "UNIQ_KEY", "U")));
-        ByteBuffer stored = StoredForm.write(new RocketMessage(1, 2, new byte[16], 3, properties, new byte[] {4}));
+        ByteBuffer stored = MessageWriter.toBuffer(
+                StoredForm.toMessage(new RocketMessage(1, 2, new byte[16], 3, properties, new byte[] {4})));
         assertThat(MessageFormat.key(stored, 0)).isEqualTo("k");
         assertThat(MessageReader.headers(stored, 0)).isEqualTo(Map.of("KEYS", "k", "TAGS", "t", "own", "é"));
         assertThat(HexFormat.of()

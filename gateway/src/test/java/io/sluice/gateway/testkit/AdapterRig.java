@@ -28,6 +28,7 @@ import io.sluice.protocol.frame.OpenReplies;
 import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.RepliesOpened;
+import io.sluice.queuegroups.api.DeferredCounts;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -159,6 +160,10 @@ public final class AdapterRig {
 
     public QueueStats stats(String address) {
         return machine.stats(groupOf(address).groupId(), queueIdOf(address));
+    }
+
+    public DeferredCounts deferred(String address) {
+        return machine.deferred(groupOf(address).groupId(), queueIdOf(address));
     }
 
     public List<SubscriptionStats> subscriptions(String address) {

@@ -1,6 +1,7 @@
 package io.sluice.gateway.testkit;
 
 import io.sluice.queuegroups.api.ConsumerAsk;
+import io.sluice.queuegroups.api.DeferredCounts;
 import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -93,5 +94,9 @@ final class InlineMachine {
                 EntryMessages.of(log.get((int) run.index() - 1)).slice(run.firstOrdinal(), run.count()),
                 run.firstOffset(),
                 run.failureCount());
+    }
+
+    DeferredCounts deferred(long groupId, long queueId) {
+        return machine.deferred().counts(groupId, queueId);
     }
 }

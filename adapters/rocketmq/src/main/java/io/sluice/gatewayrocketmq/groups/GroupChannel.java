@@ -265,7 +265,7 @@ public final class GroupChannel {
         if (member == null) {
             watching = false;
         } else if (response.containsKey(GroupCall.ERROR)) {
-            services.timers().after(RETRY_MS, this::watch);
+            services.timers().after(REJOIN_MS, this::watch);
         } else if (owner == null) {
             ask(Kind.JOIN, member, ATTEMPT_MS)
                     .onComplete(ended -> services.timers().after(ended.succeeded() ? 0 : REJOIN_MS, this::watch));

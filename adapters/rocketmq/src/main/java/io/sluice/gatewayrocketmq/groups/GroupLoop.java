@@ -51,7 +51,7 @@ final class GroupLoop {
         Slot slot = slots.get(key);
         return (slot == null ? load(key, tenant.name(), call.host()) : slot)
                 .loaded
-                .compose(group -> group.serve(call))
+                .compose(group -> group.serve(call, home))
                 .recover(cause -> cause instanceof Refusal refusal
                         ? Future.succeededFuture(GroupCall.error(refusal.reason, !refusal.code.retryable()))
                         : Future.failedFuture(cause));

@@ -5,17 +5,21 @@ import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ConsumerGroupEntries.CommittedOffset;
 import io.sluice.protocol.ConsumerGroupEntries.Head;
+import io.sluice.tenantmanager.api.GroupView;
+import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator loads the group.
  *
  * <p><em>Invariants:</em> a response about members, locks or offsets follows a fenced command in the log, so a deposed
- * coordinator gives none. A failed write ends this object. <em>Confined to:</em> the group's event loop.
+ * coordinator gives none. A write that finds no room is undone, and any other failure ends the store. <em>Confined to:</em> the group's event loop.
  */
 final class LoadedGroup {
     static final int MAX_WATCH_MS = 5_000;
@@ -44,6 +48,7 @@ final class LoadedGroup {
     private static final String LOCK_PREFIX = "l:";
 
     private static final int LINGER_MS = 10_000;
+    private static final int PRUNE_EVERY_MS = 60_000;
     private static final int RETENTION_WITHOUT_OFFSETS_MS = 600_000;
     private static final int LEASE_HEAP_BYTES = 400;
 
@@ -59,6 +64,7 @@ final class LoadedGroup {
     private long nowMs;
 
     private long lastCallMs;
+    private long nextPruneMs;
 
     private record Lock(String client, long endMs) {}
 
@@ -98,16 +104,38 @@ final class LoadedGroup {
         });
     }
 
-    Future<JsonObject> serve(GroupCall call) {
+    /** @param home the queue group as this node knows it now */
+    Future<JsonObject> serve(GroupCall call, GroupView home) {
         lastCallMs = nowMs;
+        return serve(call).onFailure(cause -> removeVoidOffsets(home));
+    }
+
+    /** The offsets of deleted topics stay until their room is needed, since a deletion may be undone. */
+    private void removeVoidOffsets(GroupView home) {
+        if (store.hasEnded() || nowMs < nextPruneMs) {
+            return;
+        }
+        nextPruneMs = nowMs + PRUNE_EVERY_MS;
+        Map<String, String> removal = new HashMap<>();
+        for (CommittedOffset offset : store.stored().offsets()) {
+            QueueView queue = home.queues().get(offset.queue());
+            if (queue == null || queue.lastingId() != offset.topicId()) {
+                removal.put(offset.name(), "");
+            }
+        }
+        if (!removal.isEmpty()) {
+            store.write(removal);
+        }
+    }
+
+    private Future<JsonObject> serve(GroupCall call) {
         JsonObject in = call.details();
         String client = in.getString(GroupCall.CLIENT, "");
         return switch (call.kind()) {
             case JOIN -> join(client, in);
             case LEAVE -> leave(client, in.getString(GroupCall.CONNECTION));
             case WATCH -> watch(client, in.getString(GroupCall.CONNECTION), in.getLong(GroupCall.VERSION));
-            case MEMBERS ->
-                write(Map.of(), JsonObject.of(GroupCall.NAMES, new JsonArray(List.copyOf(members.keySet()))));
+            case MEMBERS -> confirmed(Map.of(), List.copyOf(members.keySet()), members::containsKey);
             case FILTER -> Future.succeededFuture(filter(in.getString(GroupCall.NAME), in.getLong(GroupCall.VERSION)));
             case COMMIT -> commit(in.getJsonObject(GroupCall.OFFSETS));
             case OFFSET ->
@@ -121,7 +149,15 @@ final class LoadedGroup {
     }
 
     private Future<JsonObject> write(Map<String, String> changes, JsonObject response) {
-        return store.write(changes).onFailure(cause -> store.close()).map(response);
+        return store.write(changes).map(response);
+    }
+
+    /** Writes, and responds with those names whose own writes have not been undone meanwhile. */
+    private Future<JsonObject> confirmed(Map<String, String> changes, List<String> names, Predicate<String> holds) {
+        return store.write(changes)
+                .map(done -> JsonObject.of(
+                        GroupCall.NAMES,
+                        new JsonArray(names.stream().filter(holds).toList())));
     }
 
     private Map<String, String> headChange() {
@@ -143,11 +179,17 @@ final class LoadedGroup {
             return Future.succeededFuture(
                     GroupCall.error("the consumer group has " + MAX_MEMBERS + " members already: stop some", true));
         }
-        members.put(client, new Member(entry, nowMs + MEMBER_LEASE_MS));
+        Member joined = new Member(entry, nowMs + MEMBER_LEASE_MS);
+        members.put(client, joined);
         if (old != null) {
             old.wake();
         }
-        return store(client, entry, old == null);
+        return store(client, entry, old == null).onFailure(cause -> {
+            if (members.remove(client, joined) && old != null) {
+                members.put(client, old);
+            }
+            joined.wake();
+        });
     }
 
     private Future<JsonObject> leave(String client, @Nullable String connection) {
@@ -241,7 +283,7 @@ final class LoadedGroup {
 
     private Future<JsonObject> lock(String client, List<String> names) {
         Map<String, String> changes = new HashMap<>();
-        JsonArray granted = new JsonArray();
+        List<String> granted = new ArrayList<>();
         for (String name : names) {
             Lock old = locks.get(name);
             if (old == null) {
@@ -252,7 +294,13 @@ final class LoadedGroup {
                 granted.add(name);
             }
         }
-        return write(changes, JsonObject.of(GroupCall.NAMES, granted));
+        Predicate<String> isStored =
+                name -> client.equals(store.stored().entries().get(LOCK_PREFIX + name));
+        // Without room for further locks, the client keeps those that it has.
+        return confirmed(changes, granted, isStored).recover(cause -> {
+            granted.stream().filter(isStored.negate()).forEach(locks::remove);
+            return confirmed(Map.of(), granted, isStored);
+        });
     }
 
     private Future<JsonObject> unlock(String client, List<String> names) {

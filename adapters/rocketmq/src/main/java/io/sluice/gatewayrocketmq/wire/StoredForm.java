@@ -30,7 +30,7 @@ public final class StoredForm {
     private StoredForm() {}
 
     /** @throws Declined if Sluice cannot store the message */
-    public static ByteBuffer write(RocketMessage message) {
+    public static Message toMessage(RocketMessage message) {
         Map<String, String> headers = new LinkedHashMap<>();
         Map<String, String> internal = new LinkedHashMap<>();
         message.properties().forEach((name, value) -> (isHeader(name, value) ? headers : internal).put(name, value));
@@ -51,7 +51,7 @@ public final class StoredForm {
         if (problem != null) {
             throw Declined.illegal(problem);
         }
-        return MessageWriter.toBuffer(stored);
+        return stored;
     }
 
     /** Filters read a tag from its header, so a tag that is too long for one is rejected. */

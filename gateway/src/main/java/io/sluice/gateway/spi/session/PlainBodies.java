@@ -1,5 +1,6 @@
 package io.sluice.gateway.spi.session;
 
+import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.MessageReader;
 import java.nio.ByteBuffer;
@@ -9,7 +10,7 @@ import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
-/** Decompresses bodies for the clients of other protocols. Stateless. */
+/** Converts between plain and compressed bodies for the clients of other protocols. Stateless. */
 public final class PlainBodies {
     /** Larger bodies stay compressed, since a small message could otherwise fill the memory. */
     public static final int MAX_UNCOMPRESSED_BYTES = 16 << 20;
@@ -80,5 +81,13 @@ public final class PlainBodies {
         } catch (LZ4Exception e) {
             return null;
         }
+    }
+
+    /** Returns the message with its plain body compressed, unless that is too large to be decompressed again. */
+    public static Message compressed(Message plain) {
+        byte[] body = plain.body();
+        return body.length > MAX_UNCOMPRESSED_BYTES
+                ? plain
+                : plain.withCompressedBody(LZ4.fastCompressor().compress(body), body.length);
     }
 }

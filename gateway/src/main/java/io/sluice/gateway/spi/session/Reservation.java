@@ -5,6 +5,8 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Wire;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,16 +69,7 @@ public final class Reservation {
     /** Waits for {@link #forOutput}. The future has null if there was no room in time. */
     public static Future<@Nullable Reservation> awaitOutput(Peer peer, long bytes, int patienceMs) {
         Promise<@Nullable Reservation> result = Promise.promise();
-        Runnable attempt = new Runnable() {
-            @Override
-            public void run() {
-                Reservation room = forOutput(peer, bytes, this);
-                if (room != null) {
-                    result.complete(room);
-                }
-            }
-        };
-        attempt.run();
+        Runnable attempt = attempts(retry -> forOutput(peer, bytes, retry), result::complete);
         if (!result.future().isComplete()) {
             peer.outputGrowth().after(patienceMs, () -> {
                 cancelOutput(peer, attempt);
@@ -84,6 +77,29 @@ public final class Reservation {
             });
         }
         return result.future();
+    }
+
+    /** Waits for {@link #forInput}. The future never completes if the connection ends first. */
+    public static Future<Reservation> awaitInput(Peer peer, long bytes) {
+        Promise<Reservation> result = Promise.promise();
+        attempts(retry -> forInput(peer, bytes, retry), result::complete);
+        return result.future();
+    }
+
+    /** Makes a first attempt to reserve, and returns the retry that makes the further ones. */
+    private static Runnable attempts(
+            Function<Runnable, @Nullable Reservation> reserve, Consumer<Reservation> reserved) {
+        Runnable attempt = new Runnable() {
+            @Override
+            public void run() {
+                Reservation room = reserve.apply(this);
+                if (room != null) {
+                    reserved.accept(room);
+                }
+            }
+        };
+        attempt.run();
+        return attempt;
     }
 
     /** That retry of {@link #forOutput} will not run. */

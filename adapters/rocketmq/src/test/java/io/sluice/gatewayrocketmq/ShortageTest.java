@@ -1,0 +1,128 @@
+package io.sluice.gatewayrocketmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.config.HeapUse;
+import io.sluice.gateway.testkit.AdapterRig;
+import io.sluice.tenantmanager.api.Limits;
+import io.sluice.tenantmanager.api.Verdict;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.compression.CompressionType;
+import org.apache.rocketmq.common.compression.CompressorFactory;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests that no client repeats, while the tenant lacks rate or memory, or the node is slow. */
+class ShortageTest {
+    private final RocketRig rig = new RocketRig(new AdapterRig());
+    private final RocketRig.Client client = rig.connect(0);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"properties=DELAY\u00010", "properties=DELAY\u000118"})
+    void oneWaySendsWaitForTheRateForMinutesAfterTheirClientHasLeft(String delay) {
+        RocketRig limited = new RocketRig(new AdapterRig(true));
+        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(2, 2));
+        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig.Client sender = limited.connect(0);
+        sender.oneWay = true;
+        IntStream.range(0, 400).forEach(i -> sender.begin(RequestCode.SEND_MESSAGE, "m", delay));
+        sender.socket.close();
+        limited.node.passEverywhere(250_000);
+
+        assertThat(limited.node.stats(RocketRig.STREAM).accepted()
+                        + limited.node.deferred(RocketRig.STREAM).scheduled())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void heldPullsDoNotKeepATenantWithoutMemoryFromSending() {
+        client.send("first", "queueId=1");
+        IntStream.range(0, 20).forEach(i -> client.beginPull(0, "sysFlag=2", "queueId=1", "queueOffset=1"));
+        client.send("first");
+        rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        rig.node.shards.hold();
+        client.oneWay = true;
+        IntStream.range(0, 40).forEach(i -> client.begin(RequestCode.SEND_MESSAGE, "m" + i));
+        client.oneWay = false;
+        assertThat(client.socket.isReadByNode()).isFalse();
+        rig.node.release();
+
+        assertThat(client.send("last").getExtFields()).containsEntry("queueOffset", "41");
+        assertThat(client.pull(0).getCode()).isEqualTo(2);
+    }
+
+    @Test
+    void aCompressedSendWaitsForMemoryAndIsNotOvertaken() throws Exception {
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 8 << 20);
+        client.send("first");
+        Runnable uncrowd = rig.node.crowd();
+        byte[] packed = CompressorFactory.getCompressor(CompressionType.ZLIB).compress(new byte[900_000], 5);
+        client.oneWay = true;
+        client.socket.send(client.encode(RequestCode.SEND_MESSAGE, packed, "sysFlag=1"));
+        client.oneWay = false;
+        int next = client.begin(RequestCode.SEND_MESSAGE, "next");
+        rig.node.passEverywhere(2_000);
+        assertThat(client.response(next)).isNull();
+        uncrowd.run();
+
+        assertThat(client.await(next).getExtFields()).containsEntry("queueOffset", "2");
+    }
+
+    @Test
+    void theLargestMessageCanBeRetriedAndDeadLettered() {
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 5_000);
+        String noise = new Random(1)
+                .ints(5_000, '!', '~')
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
+        int size = noise.length();
+        while (client.send(noise.substring(0, size)).getCode() != 0) {
+            size -= 10;
+        }
+        assertThat(List.of(sendBack(1), sendBack(-1))).containsOnly(0);
+    }
+
+    @Test
+    void aMessageOverALoweredQuotaIsCompressedForItsRetry() {
+        client.send("x".repeat(20_000));
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 5_000);
+
+        assertThat(List.of(sendBack(1), sendBack(-1))).containsOnly(0);
+        assertThat(RocketRig.texts(client.pull(0, "topic=%DLQ%g"))).containsExactly("x".repeat(20_000));
+    }
+
+    private int sendBack(int delayLevel) {
+        return client.ask(
+                        RequestCode.CONSUMER_SEND_MSG_BACK,
+                        "",
+                        "group=g",
+                        "originTopic=t",
+                        "offset=0",
+                        "delayLevel=" + delayLevel)
+                .getCode();
+    }
+
+    @Test
+    void aPullAndASearchWaitForATopicWhoseRouteCameEarly() {
+        Promise<Verdict> created = Promise.promise();
+        rig.node.admin.queueFaults.add(created.future());
+        assertThat(client.ask(RequestCode.GET_ROUTEINFO_BY_TOPIC, "", "topic=new")
+                        .getCode())
+                .isZero();
+        int pull = client.beginPull(0, "topic=new");
+        int search = client.begin(RequestCode.GET_MAX_OFFSET, "", "topic=new");
+        rig.node.admin.makeQueue("signed/new", Map.of("form", "stream"));
+        created.complete(Verdict.ADMITTED);
+
+        assertThat(List.of(client.await(pull).getCode(), client.await(search).getCode()))
+                .containsExactly(19, 0);
+    }
+}
