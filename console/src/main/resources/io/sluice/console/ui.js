@@ -57,6 +57,8 @@ export function loaded(entry, view) {
 
 const TYPING_MS = 250;
 let typing;
+let typed = "";
+let typedOn = "";
 
 /** Changes one filter in the address, and returns to the first page of the list. */
 export function setQuery(page, name, value) {
@@ -73,16 +75,18 @@ export function setQuery(page, name, value) {
 export function filter(page, query, label) {
   const find = query.get("find") ?? "";
   const input = ({ target }) => {
-    const [typedOn] = location.hash.split("?");
+    [typedOn] = location.hash.split("?");
     clearTimeout(typing);
+    typed = target.value;
     typing = setTimeout(() => {
       typing = undefined;
-      if (location.hash.split("?")[0] === typedOn) setQuery(page, "find", target.value.trim());
+      if (location.hash.split("?")[0] === typedOn) setQuery(page, "find", typed.trim());
     }, TYPING_MS);
   };
   // The address lags behind the keyboard, and must not overwrite the newest characters.
   const field = document.querySelector("input.filter:focus");
-  const value = field && (typing || field.value.trim() === find) ? field.value : find;
+  const settled = field?.value.trim() === find ? field.value : find;
+  const value = typing && location.hash.split("?")[0] === typedOn ? typed : settled;
   return html`<input class="filter" name="find" type="search" placeholder=${label} aria-label=${label}
     .value=${value} @input=${input}>`;
 }
