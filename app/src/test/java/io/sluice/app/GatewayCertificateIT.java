@@ -74,14 +74,23 @@ class GatewayCertificateIT {
             Programs.require("openssl", "version");
             ProcessBuilder check = new ProcessBuilder("bash", "../deploy/healthcheck.sh");
             check.environment().put("SLUICE_GATEWAY_HTTP_PORT", String.valueOf(http));
-            Programs.output(check, 0);
+            awaitHealthy(check);
             check.environment().put("SLUICE_GATEWAY_HTTP_PORT", http + "\r\n");
-            Programs.output(check, 0);
+            awaitHealthy(check);
             node.close();
             Programs.output(check, 1);
         } finally {
             node.close();
         }
+    }
+
+    /** Repeats the check as a container's runtime does, since it gives a busy machine only two seconds. */
+    private static void awaitHealthy(ProcessBuilder check) throws Exception {
+        int failures = 0;
+        while (failures < 10 && check.start().waitFor() != 0) {
+            failures++;
+        }
+        assertThat(failures).as("failed health checks").isLessThan(10);
     }
 
     private LoadedConfig config() throws Exception {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -24,6 +25,7 @@ import org.xml.sax.SAXException;
  * @param unreported the test classes without any result, by module
  */
 record TestReports(List<Result> results, Map<String, List<String>> unreported) {
+    private static final int MAX_CAUSE_CHARS = 300;
     private static final String ASSUMPTION = "org.opentest4j.TestAbortedException";
     private static final Pattern TEST_METHOD =
             Pattern.compile("^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b", Pattern.MULTILINE);
@@ -126,9 +128,29 @@ record TestReports(List<Result> results, Map<String, List<String>> unreported) {
                     reason.startsWith(ASSUMPTION) ? Outcome.LACKS_TOOL : Outcome.DOES_NOT_APPLY,
                     reason.replace(ASSUMPTION + ": ", "").replace("Assumption failed: ", ""));
         }
-        boolean failed = Stream.of("failure", "error")
-                .anyMatch(tag -> testCase.getElementsByTagName(tag).getLength() > 0);
-        return new Result(outerClass, failed ? Outcome.FAILED : Outcome.PASSED, testCase.getAttribute("name"));
+        String name = testCase.getAttribute("name");
+        return Stream.of("failure", "error")
+                .flatMap(tag ->
+                        Stream.ofNullable(testCase.getElementsByTagName(tag).item(0)))
+                .findFirst()
+                .map(failure ->
+                        new Result(outerClass, Outcome.FAILED, name + cause(failure.getTextContent(), outerClass)))
+                .orElseGet(() -> new Result(outerClass, Outcome.PASSED, name));
+    }
+
+    /** Returns the start of a failure's message and its lines in the test, since CI may keep only the end of its log. */
+    private static String cause(String stackTrace, String testClass) {
+        String message = stackTrace.split("\\R\\s*at ", 2)[0].strip().replaceAll("\\s+", " ");
+        return Stream.concat(
+                        Stream.of(message.substring(0, Math.min(message.length(), MAX_CAUSE_CHARS))),
+                        stackTrace
+                                .lines()
+                                .map(String::strip)
+                                .filter(line -> line.startsWith("at " + testClass))
+                                .limit(2))
+                .filter(line -> !line.isEmpty())
+                .map(line -> "\n    " + line)
+                .collect(Collectors.joining());
     }
 
     private static List<Path> find(Path directory, int maxDepth, String namePattern) throws IOException {

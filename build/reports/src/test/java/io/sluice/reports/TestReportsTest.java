@@ -47,14 +47,14 @@ final class TestReportsTest {
     @Test
     void refusesFailuresAndMissingTools() throws IOException {
         report("log", "AIT", "<failure/>");
-        report("log", "BIT", "<error/>");
+        report("log", "BIT", "<error>Timeout:\n no node\n\tat lib.Waits.until\n\tat p.BIT.runs(BIT.java:7)</error>");
         report("log", "CIT", "<skipped>org.opentest4j.TestAbortedException: Assumption failed: get kcat</skipped>");
 
         assertThat(problems())
                 .containsExactly(
                         "Lacks a tool that .ci/tools must install: CIT: get kcat",
                         "Failed: AIT: runs",
-                        "Failed: BIT: runs");
+                        "Failed: BIT: runs\n    Timeout: no node\n    at p.BIT.runs(BIT.java:7)");
     }
 
     @Test
