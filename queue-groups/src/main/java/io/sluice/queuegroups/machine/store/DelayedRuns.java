@@ -3,14 +3,10 @@ package io.sluice.queuegroups.machine.store;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
-import io.sluice.queuegroups.machine.state.WorkBudget;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +24,10 @@ import org.jspecify.annotations.Nullable;
  * never overtake each other. In that deque, {@link Run#readyMs} is the arrival time instead of the due time. The
  * exception is a run whose own TTL ends within the queue's delay: it waits in a bucket until its expiry.
  *
- * <p>Scheduled messages use an {@linkplain #ordered ordered} instance, which keeps the order of all runs with the same
- * due time, and can find a run.
- *
  * <p>Runs of format version 1 do not store their due time. They leave at the end of the span that contains it.
  */
 public final class DelayedRuns {
     private static final int BUCKET_HEAP_BYTES = 300;
-
-    /** Small, since finding or removing one run decodes its chunk. */
-    private static final int ORDERED_CHUNK_RUNS = 128;
 
     /** The maximum delay; longer delays are shortened to it. */
     public static final long MAX_DELAY_MS = 1L << 40;
@@ -47,9 +37,6 @@ public final class DelayedRuns {
 
     /** The buckets, by the machine time at which each is processed. */
     private final TreeMap<Long, RunDeque> buckets = new TreeMap<>();
-
-    private final boolean ordered;
-
     /** Null while no run waits for the queue's delay. */
     private @Nullable QueueDelayedRuns queueDelayed;
 
@@ -66,22 +53,6 @@ public final class DelayedRuns {
         long dueMs() {
             return Math.max(changedMs, Objects.requireNonNull(list.first()).readyMs() + delayMs);
         }
-    }
-
-    public DelayedRuns() {
-        this(false);
-    }
-
-    private DelayedRuns(boolean ordered) {
-        this.ordered = ordered;
-    }
-
-    /**
-     * Returns an instance for runs of one message with distinct positions. A run there never passes a bucket that may
-     * have a run with its due time, so it cannot overtake that run. For that, it changes its bucket more often.
-     */
-    public static DelayedRuns ordered() {
-        return new DelayedRuns(true);
     }
 
     public long messages() {
@@ -137,72 +108,16 @@ public final class DelayedRuns {
             put(version1DueMs(nowMs, Math.min(delayMs, run.expiryMs() - nowMs)), run);
         } else {
             long readyMs = Math.min(nowMs + Math.min(delayMs, MAX_DELAY_MS), run.expiryMs());
-            putByDueTime(nowMs, -1, run.withTimes(readyMs, run.expiryMs()));
+            putByDueTime(nowMs, run.withTimes(readyMs, run.expiryMs()));
         }
     }
 
     /**
      * Puts the run into the bucket that contains its due time. The delay that remains at {@code fromMs} sets the width.
-     *
-     * @param leftBucketMs the bucket that the run comes from, or -1
      */
-    private void putByDueTime(long fromMs, long leftBucketMs, Run run) {
+    private void putByDueTime(long fromMs, Run run) {
         long widthMs = bucketWidthMs(run.readyMs() - fromMs);
-        long bucketMs = run.readyMs() / widthMs * widthMs;
-        long firstMs = ordered && !buckets.isEmpty() ? Math.max(buckets.firstKey(), leftBucketMs + 1) : Run.NEVER;
-        for (long startMs = wider(bucketMs); startMs >= firstMs; startMs = wider(startMs)) {
-            bucketMs = buckets.containsKey(startMs) ? startMs : bucketMs;
-        }
-        put(bucketMs, run);
-    }
-
-    /** Returns the next earlier time at which a bucket that contains this one may start, or -1. */
-    private static long wider(long bucketMs) {
-        return bucketMs == 0 ? -1 : bucketMs - Long.lowestOneBit(bucketMs);
-    }
-
-    /**
-     * Returns a run of an ordered instance, or null. Changes nothing.
-     *
-     * @param mayContain false only for a chunk without the run. The positions within a chunk rise
-     */
-    public @Nullable Run find(long dueMs, Predicate<Chunk> mayContain, Predicate<Run> wanted) {
-        Run[] found = {null};
-        for (long startMs = dueMs; startMs >= 0 && found[0] == null; startMs = wider(startMs)) {
-            RunDeque bucket = buckets.get(startMs);
-            if (bucket != null) {
-                bucket.forEach(mayContain, run -> found[0] = wanted.test(run) ? run : found[0]);
-            }
-        }
-        return found[0];
-    }
-
-    /** Removes and returns the run that {@link #find} would return. The caller must release it. */
-    public @Nullable Run remove(long dueMs, Predicate<Chunk> mayContain, Predicate<Run> wanted) {
-        List<Run> removed = new ArrayList<>(1);
-        RunDeque.Rewriter remover = (run, replacement) -> {
-            if (wanted.test(run)) {
-                removed.add(run);
-            } else {
-                replacement.accept(run);
-            }
-        };
-        for (long startMs = dueMs; startMs >= 0 && removed.isEmpty(); startMs = wider(startMs)) {
-            RunDeque bucket = buckets.get(startMs);
-            if (bucket != null) {
-                bucket.rewrite(mayContain, wanted, remover, new WorkBudget(Integer.MAX_VALUE));
-                if (bucket.isEmpty()) {
-                    buckets.remove(startMs);
-                }
-            }
-        }
-        removed.forEach(run -> addToSums(run, -1));
-        return removed.isEmpty() ? null : removed.get(0);
-    }
-
-    /** Passes the runs of an ordered instance to the visitor, those with the same due time in their order. */
-    public void forEachInOrder(Consumer<Run> visitor) {
-        buckets.descendingMap().values().forEach(bucket -> bucket.forEach(visitor));
+        put(run.readyMs() / widthMs * widthMs, run);
     }
 
     /** Returns the width of a bucket: the largest power of two that is at most 1/64 of the delay, and at least 1. */
@@ -212,19 +127,7 @@ public final class DelayedRuns {
 
     private void put(long bucketMs, Run run) {
         addToSums(run, 1);
-        RunDeque bucket = buckets.computeIfAbsent(bucketMs, due -> asBucket(new RunDeque()));
-        if (ordered) {
-            bucket.addKeepingPartsSorted(run);
-        } else {
-            bucket.add(run);
-        }
-    }
-
-    private RunDeque asBucket(RunDeque runs) {
-        if (ordered) {
-            runs.sealEvery(ORDERED_CHUNK_RUNS);
-        }
-        return runs;
+        buckets.computeIfAbsent(bucketMs, due -> new RunDeque()).add(run);
     }
 
     /** Returns when a run of format version 1 leaves: its due time, rounded up to a multiple of the bucket width. */
@@ -280,7 +183,7 @@ public final class DelayedRuns {
         }
         addToSums(run, -1);
         if (run.readyMs() > first.getKey()) {
-            putByDueTime(first.getKey(), first.getKey(), run);
+            putByDueTime(first.getKey(), run);
             return null;
         }
         if (ttl.converts(run) && run.expiryMs() <= first.getKey()) {
@@ -357,17 +260,10 @@ public final class DelayedRuns {
     }
 
     public static DelayedRuns read(StateReader in) {
-        return read(in, new DelayedRuns());
-    }
-
-    public static DelayedRuns readOrdered(StateReader in) {
-        return read(in, ordered());
-    }
-
-    private static DelayedRuns read(StateReader in, DelayedRuns delayed) {
+        DelayedRuns delayed = new DelayedRuns();
         for (int left = in.count(); left > 0; left--) {
             long dueMs = in.i64();
-            delayed.buckets.put(dueMs, delayed.asBucket(RunDeque.read(in)));
+            delayed.buckets.put(dueMs, RunDeque.read(in));
         }
         if (in.has(FormatFeature.LIVE_OPTIONS) && in.bool()) {
             delayed.queueDelayed = new QueueDelayedRuns(RunDeque.read(in), in.varint(), in.varint());

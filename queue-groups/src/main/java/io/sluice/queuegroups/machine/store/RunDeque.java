@@ -93,15 +93,6 @@ public final class RunDeque implements ReadyRuns, Pageable {
         }
     }
 
-    /** Like {@link #add}, but starts a new chunk where positions fall. So they rise within each part of the deque. */
-    void addKeepingPartsSorted(Run run) {
-        Run last = tail.last();
-        if (last != null && run.position() < last.position()) {
-            sealTail();
-        }
-        add(run);
-    }
-
     private void sealTail() {
         if (!tail.isEmpty()) {
             sealed.addLast(Chunk.seal(tail));

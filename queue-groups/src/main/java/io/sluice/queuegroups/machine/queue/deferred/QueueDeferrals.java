@@ -125,15 +125,12 @@ public final class QueueDeferrals {
         long nowMs = context.nowMs();
         decided.expire(nowMs, budget);
         due.expire(nowMs, budget);
-        while (scheduled.nextDueMs() <= nowMs && budget.take(1)) {
-            Run run = scheduled.pollDue(nowMs);
-            if (run != null) {
-                outbox.accept(run);
-                context.ledger().release(run);
-                // An earlier message with this id may have been cancelled.
-                decided.remove(DeferredRuns.hashIn(run));
-                due.put(DeferredRuns.hashIn(run), DeferralOutcome.TOO_LATE, 0, nowMs);
-            }
+        for (Run run : scheduled.pollDue(nowMs, budget)) {
+            outbox.accept(run);
+            context.ledger().release(run);
+            // An earlier message with this id may have been cancelled.
+            decided.remove(DeferredRuns.hashIn(run));
+            due.put(DeferredRuns.hashIn(run), DeferralOutcome.TOO_LATE, 0, nowMs);
         }
     }
 
@@ -176,7 +173,7 @@ public final class QueueDeferrals {
 
     /** Replaces runs by others with the same message, after that has moved in the log. */
     public void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
-        scheduled.rewrite(wanted, wantedRun, rewriter);
+        scheduled.rewrite(wanted, rewriter);
         prepared.rewrite(wantedRun, rewriter);
     }
 

@@ -6,31 +6,26 @@ import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
-import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
-import io.sluice.queuegroups.machine.store.Ttl;
+import io.sluice.queuegroups.machine.store.RunsByPosition;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2LongLinkedOpenHashMap;
-import it.unimi.dsi.fastutil.longs.Long2LongMap;
-import it.unimi.dsi.fastutil.longs.Long2LongMaps;
-import java.util.ArrayList;
-import java.util.Comparator;
+import it.unimi.dsi.fastutil.longs.LongArrayList;
+import it.unimi.dsi.fastutil.longs.LongList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled messages of one queue. They wait in {@link DelayedRuns}, as delayed messages do, and an index finds
- * each by the hash of its id. The owner acquires and releases the messages.
+ * The scheduled messages of one queue. They wait in {@link RunsByPosition}, with their due time as {@link Run#readyMs}.
+ * One index finds a position by the hash of the id, and another sorts the positions by due time. The owner acquires and
+ * releases the messages.
  *
- * <p><em>Invariants:</em> the index has exactly the waiting runs. It is derived state, and only queries iterate over
- * it.
+ * <p><em>Invariants:</em> both indexes have exactly the waiting runs. They are derived state.
  */
 public final class ScheduledMessages {
     /**
@@ -39,31 +34,22 @@ public final class ScheduledMessages {
     private static final int INDEX_BITS = 6;
 
     private static final int TABLE_HEAP_BYTES = 250;
-    /** Three longs, in a table that is between 3/8 and 3/4 full while it grows. */
-    private static final int ENTRY_HEAP_BYTES = 56;
+    /** Three longs in a table that is between 3/8 and 3/4 full while it grows, and two in the {@link DueOrder}. */
+    private static final int ENTRY_HEAP_BYTES = 56 + 20;
 
-    /** A value of the index, its <em>slot</em>, has the due time above this many low bits of the position. */
-    private static final int POSITION_BITS = 20;
+    /** The work for a due message that is far from the previous one, so that another chunk must be rewritten. */
+    private static final int CHUNK_UNITS = 4;
 
-    private static final long POSITION_MASK = (1L << POSITION_BITS) - 1;
-    /** So many bits of the hash follow those of the position in a cursor, which must have at most 18 digits. */
-    private static final int CURSOR_HASH_BITS = 39;
-
-    private static final Ttl NO_TTL = new Ttl(0, Ttl.UNCHANGED);
-    private static final Comparator<Cursor> ORDER =
-            Comparator.comparingLong(Cursor::timeMs).thenComparingLong(Cursor::number);
-
-    private final Int2ObjectLinkedOpenHashMap<Long2LongLinkedOpenHashMap> index = new Int2ObjectLinkedOpenHashMap<>(2);
-    private final DelayedRuns waiting;
-    private long nextPosition;
+    private final Int2ObjectLinkedOpenHashMap<Long2LongLinkedOpenHashMap> byHash = new Int2ObjectLinkedOpenHashMap<>(2);
+    private final DueOrder byDueTime = new DueOrder();
+    private final RunsByPosition waiting;
 
     ScheduledMessages() {
-        this(DelayedRuns.ordered(), 1);
+        this(new RunsByPosition());
     }
 
-    private ScheduledMessages(DelayedRuns waiting, long nextPosition) {
+    private ScheduledMessages(RunsByPosition waiting) {
         this.waiting = waiting;
-        this.nextPosition = nextPosition;
     }
 
     public long count() {
@@ -75,11 +61,11 @@ public final class ScheduledMessages {
     }
 
     long heapBytes() {
-        return waiting.heapBytes() + ENTRY_HEAP_BYTES * count() + (long) TABLE_HEAP_BYTES * index.size();
+        return waiting.heapBytes() + ENTRY_HEAP_BYTES * count() + (long) TABLE_HEAP_BYTES * byHash.size();
     }
 
     long nextDueMs() {
-        return waiting.nextDueMs();
+        return byDueTime.firstDueMs();
     }
 
     private static int tableOf(long hash) {
@@ -87,125 +73,113 @@ public final class ScheduledMessages {
     }
 
     /** Returns 0 if no message has this hash. */
-    private long slotOf(long hash) {
-        Long2LongLinkedOpenHashMap table = index.get(tableOf(hash));
+    private long positionOf(long hash) {
+        Long2LongLinkedOpenHashMap table = byHash.get(tableOf(hash));
         return table == null ? 0 : table.get(hash);
     }
 
     private void index(Run run) {
         long hash = DeferredRuns.hashIn(run);
-        index.computeIfAbsent(tableOf(hash), any -> new Long2LongLinkedOpenHashMap(2))
-                .put(hash, run.readyMs() << POSITION_BITS | (run.position() & POSITION_MASK));
+        byHash.computeIfAbsent(tableOf(hash), any -> new Long2LongLinkedOpenHashMap(2))
+                .put(hash, run.position());
+        byDueTime.add(run.readyMs(), run.position());
     }
 
-    private @Nullable Run unindexed(@Nullable Run run) {
-        if (run != null) {
-            long hash = DeferredRuns.hashIn(run);
-            Long2LongLinkedOpenHashMap table = index.get(tableOf(hash));
-            table.remove(hash);
-            if (table.isEmpty()) {
-                index.remove(tableOf(hash));
-            }
+    private void removeHash(long hash) {
+        Long2LongLinkedOpenHashMap table = byHash.get(tableOf(hash));
+        table.remove(hash);
+        if (table.isEmpty()) {
+            byHash.remove(tableOf(hash));
         }
-        return run;
     }
 
     /** Adds the message, and returns true, unless one with its id waits. A due time in the past means now. */
     boolean add(Run run, long dueMs, long nowMs) {
-        if (slotOf(DeferredRuns.hashIn(run)) != 0) {
+        if (positionOf(DeferredRuns.hashIn(run)) != 0) {
             return false;
         }
-        Run numbered = run.atPosition(nextPosition++).withTimes(Math.max(dueMs, nowMs), Run.NEVER);
-        waiting.add(nowMs, numbered.readyMs() - nowMs, numbered);
-        index(numbered);
+        index(waiting.add(run.withTimes(Math.max(dueMs, nowMs), Run.NEVER)));
         return true;
     }
 
     /** Removes and returns the message with this hash, or returns null. */
     @Nullable
     Run remove(long hash) {
-        long slot = slotOf(hash);
-        return slot == 0 ? null : unindexed(waiting.remove(slot >>> POSITION_BITS, mayContain(slot), has(hash)));
-    }
-
-    private static Predicate<Chunk> mayContain(long slot) {
-        return chunk -> ((slot - chunk.startPosition()) & POSITION_MASK) < chunk.endPosition() - chunk.startPosition();
-    }
-
-    private static Predicate<Run> has(long hash) {
-        return run -> DeferredRuns.hashIn(run) == hash;
-    }
-
-    /** Takes one step, as {@link DelayedRuns#pollDue} does. */
-    @Nullable
-    Run pollDue(long nowMs) {
-        return unindexed(waiting.pollDue(nowMs, NO_TTL));
-    }
-
-    /** Returns up to {@code max} messages after the cursor, by their due times. It scans the whole index. */
-    public List<WaitingMessage> page(Cursor after, int max) {
-        TreeMap<Cursor, Long> hashes = new TreeMap<>(ORDER);
-        long lastSlot = Long.MAX_VALUE;
-        for (Long2LongLinkedOpenHashMap table : index.values()) {
-            for (Long2LongMap.Entry entry : Long2LongMaps.fastIterable(table)) {
-                long slot = entry.getLongValue();
-                if (slot <= lastSlot && ORDER.compare(cursorOf(entry.getLongKey(), slot), after) > 0) {
-                    hashes.put(cursorOf(entry.getLongKey(), slot), entry.getLongKey());
-                    if (hashes.size() > max) {
-                        lastSlot = slotOf(hashes.pollLastEntry().getValue());
-                    }
-                }
-            }
+        long position = positionOf(hash);
+        if (position == 0) {
+            return null;
         }
-        List<WaitingMessage> page = new ArrayList<>(hashes.size());
-        hashes.forEach((cursor, hash) -> page.add(new WaitingMessage(get(hash), 0, false, cursor)));
-        return page;
+        Run run = waiting.remove(LongList.of(position)).get(0);
+        byDueTime.remove(run.readyMs(), position);
+        removeHash(hash);
+        return run;
     }
 
-    private Run get(long hash) {
-        long slot = slotOf(hash);
-        return Objects.requireNonNull(waiting.find(slot >>> POSITION_BITS, mayContain(slot), has(hash)));
+    /** Removes and returns the due messages in their order, as far as the budget allows. */
+    List<Run> pollDue(long nowMs, WorkBudget budget) {
+        LongList positions = new LongArrayList(0);
+        long last = 0;
+        while (nextDueMs() <= nowMs) {
+            long position = byDueTime.firstPosition();
+            if (!budget.take(Math.abs(position - last) < RunsByPosition.CHUNK_RUNS ? 1 : CHUNK_UNITS)) {
+                break;
+            }
+            byDueTime.remove(nextDueMs(), position);
+            positions.add(position);
+            last = position;
+        }
+        List<Run> due = waiting.remove(positions);
+        due.forEach(run -> removeHash(DeferredRuns.hashIn(run)));
+        return due;
     }
 
-    private static Cursor cursorOf(long hash, long slot) {
-        return new Cursor(
-                slot >>> POSITION_BITS,
-                (slot & POSITION_MASK) << CURSOR_HASH_BITS | hash >>> (Long.SIZE - CURSOR_HASH_BITS));
+    /** Returns up to {@code max} messages after the cursor, by their due times. */
+    public List<WaitingMessage> page(Cursor after, int max) {
+        return byDueTime
+                .after(after.timeMs(), after.number(), max)
+                .longStream()
+                .mapToObj(waiting::get)
+                .map(run -> new WaitingMessage(run, 0, false, new Cursor(run.readyMs(), run.position())))
+                .toList();
     }
 
-    /** Passes each message to the visitor, those with the same due time in their order. */
+    /** Passes each message to the visitor, in the order in which they were scheduled. */
     void forEachInOrder(Consumer<Run> visitor) {
-        waiting.forEachInOrder(visitor);
+        forEachRun(chunk -> true, visitor);
     }
 
     void forEachRun(Predicate<Chunk> wanted, Consumer<Run> visitor) {
-        waiting.deques().forEach(bucket -> bucket.forEach(wanted, visitor));
+        waiting.forEach(wanted, visitor);
     }
 
-    void rewrite(Predicate<Chunk> wanted, Predicate<Run> wantedRun, RunDeque.Rewriter rewriter) {
-        WorkBudget unlimited = new WorkBudget(Integer.MAX_VALUE);
-        waiting.deques().forEach(bucket -> bucket.rewrite(wanted, wantedRun, rewriter, unlimited));
+    void rewrite(Predicate<Chunk> wanted, RunDeque.Rewriter rewriter) {
+        waiting.rewrite(wanted, rewriter);
     }
 
     /** Removes all messages, which ticks then release. */
     void releaseLater(PendingReleases releases) {
-        waiting.drainTo(releases::releaseLater);
-        index.clear();
+        releases.releaseLater(waiting.takeAll());
+        byHash.clear();
+        byDueTime.clear();
     }
 
     void verify() {
-        Check.same(count(), index.values().stream().mapToLong(Map::size).sum(), "indexed scheduled messages");
-        forEachInOrder(run -> Check.same(
-                run.readyMs(), slotOf(DeferredRuns.hashIn(run)) >>> POSITION_BITS, "due time of a scheduled message"));
+        Check.same(count(), byHash.values().stream().mapToLong(Map::size).sum(), "indexed scheduled messages");
+        Check.same(count(), byDueTime.after(0, 0, Integer.MAX_VALUE).size(), "sorted scheduled messages");
+        long[] last = {0};
+        forEachInOrder(run -> {
+            Check.that(run.position() > last[0], "scheduled messages are out of order");
+            Check.same(run.position(), positionOf(DeferredRuns.hashIn(run)), "position of a scheduled message");
+            last[0] = run.position();
+        });
     }
 
     void write(StateWriter out) {
         waiting.write(out);
-        out.varint(nextPosition);
     }
 
     static ScheduledMessages read(StateReader in) {
-        ScheduledMessages scheduled = new ScheduledMessages(DelayedRuns.readOrdered(in), in.varint());
+        ScheduledMessages scheduled = new ScheduledMessages(RunsByPosition.read(in));
         scheduled.forEachInOrder(scheduled::index);
         return scheduled;
     }
