@@ -117,13 +117,7 @@ class DeferredMessagesTest extends DeferringRig {
     void everyQueueTypeGetsTheMessageWhenItIsDue(String type) {
         shards.queue(GROUP, 30, QueueOptions.DEFAULT.with(Map.of("form", type)));
         SubscriptionSpec spec = type.equals("work") ? SubscriptionSpec.NONE : new SubscriptionSpec("all", "", true);
-        shards.apply(group.home().subscribe(9, 30, 10, spec));
-        List<Long> delivered = new ArrayList<>();
-        group.home().listener = effect -> {
-            if (effect instanceof Effect.Deliver deliver) {
-                delivered.addAll(group.home().ids(deliver));
-            }
-        };
+        List<Long> delivered = subscribe(30, spec);
         schedule(30, 1, 100);
         prepare(30, 2, "shop");
         after(99);
@@ -132,6 +126,18 @@ class DeferredMessagesTest extends DeferringRig {
         decide(30, 2, COMMIT);
         after(0);
         assertThat(delivered).containsExactly(1L, 2L);
+    }
+
+    /** Returns a list that receives the numbers of the delivered messages. */
+    private List<Long> subscribe(long queueId, SubscriptionSpec spec) {
+        shards.apply(group.home().subscribe(9, queueId, 10, spec));
+        List<Long> delivered = new ArrayList<>();
+        group.home().listener = effect -> {
+            if (effect instanceof Effect.Deliver deliver) {
+                delivered.addAll(group.home().ids(deliver));
+            }
+        };
+        return delivered;
     }
 
     @Test
@@ -158,6 +164,59 @@ class DeferredMessagesTest extends DeferringRig {
         assertThat(group.publish(publishing(OTHER, Deferral.afterDelay("m3", 5).attachTo(large))))
                 .containsExactly("TOO_LARGE");
         assertThat(List.of(after(5), after(0))).containsExactly(List.of(1L), List.of(2L));
+    }
+
+    private void scheduleLarge(long queueId, long number) {
+        ByteBuffer large = Messages.encode(List.of(keyed(number).get(0).withBody(500)));
+        assertThat(group.publish(
+                        publishing(queueId, Deferral.afterDelay("m" + number, 5).attachTo(large))))
+                .containsExactly("OK");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reject", "dead-letter"})
+    void aMessageAboveALoweredMaxBytesEntersWhenTheQueueIsNotFull(String overflow) {
+        shards.queue(GROUP, 30, QueueOptions.DEFAULT);
+        scheduleLarge(OTHER, 1);
+        scheduleLarge(OTHER, 2);
+        schedule(OTHER, 3, 5);
+        QueueOptions lowered = QueueOptions.DEFAULT.with(Map.of("maxBytes", 200, "overflow", overflow));
+        group.apply(new DefineQueueCommand(1_000, OTHER, 30, "q20", lowered));
+        group.pass(5);
+        forward();
+        forward();
+        assertThat(after(0)).containsExactly(1L);
+        // Message 3 displaces message 2 if the queue dead-letters its oldest messages.
+        forward();
+        assertThat(group.drain(overflow.equals("reject") ? OTHER : 30, SettleCommand.Outcome.ACK))
+                .containsExactly(2L);
+        assertThat(after(0)).containsExactly(3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic", "state"})
+    void aMessageAboveALoweredMaxBytesReachesSubscriptions(String type) {
+        QueueOptions options = QueueOptions.DEFAULT.with(Map.of("form", type));
+        shards.queue(GROUP, 30, options);
+        List<Long> delivered = subscribe(30, new SubscriptionSpec("all", "", true));
+        scheduleLarge(30, 1);
+        group.apply(new DefineQueueCommand(1_000, 30, 0, "q30", options.with(Map.of("maxBytes", 200))));
+        after(5);
+        assertThat(delivered).containsExactly(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aMessageAboveALoweredMaxBytesReachesItsPartition(int partitionsAtFirst) {
+        define(Map.of("partitions", partitionsAtFirst));
+        for (long number = 0; number < 3; number++) {
+            scheduleLarge(QUEUE, number);
+        }
+        define(Map.of("maxBytes", 200));
+        for (int round = 0; round < 4; round++) {
+            after(5);
+        }
+        assertThat(stored()).isEqualTo("[[0], [1], [2]]");
     }
 
     @Test

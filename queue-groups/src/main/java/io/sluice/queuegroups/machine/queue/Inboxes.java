@@ -90,7 +90,8 @@ public final class Inboxes {
         }
         scanner.skip(duplicateCount);
         List<NewRun> newRuns = scanner.read(forward.count() - duplicateCount, ANY_FLAGS, queue.definition());
-        int stored = duplicateCount + storeOrDrop(queue, newRuns, entry, some -> store(queue, some, entry));
+        List<NewRun> offered = duplicateCount == 0 ? oversizedAlone(queue, newRuns, forward, entry) : newRuns;
+        int stored = duplicateCount + storeOrDrop(queue, offered, entry, some -> store(queue, some, entry));
         ForwardVerdict verdict =
                 stored == 0 && forward.refusableCount() > 0 ? decideVerdict(queue, newRuns, forward, entry) : null;
         if (verdict != null) {
@@ -101,6 +102,23 @@ public final class Inboxes {
         advance(forward, verdict == null ? stored : verdict.count());
         queues.balanceCounts(queue);
         return verdict == null ? stored : verdict.toResponse();
+    }
+
+    /**
+     * Returns only the first message, as {@linkplain NewRun#oversized oversized}, if it is confirmed and a lowered
+     * {@code maxBytes} would make it block an outbox that deferred messages use. Otherwise returns all messages.
+     */
+    private List<NewRun> oversizedAlone(Queue queue, List<NewRun> newRuns, ForwardCommand forward, ByteBuffer entry) {
+        QueueDefinition definition = queue.definition();
+        if (definition.maxBytes() == 0
+                || !PartitionOutboxes.canFill(definition)
+                || forward.refusableCount() > 0
+                || (forward.queueId() & OutboxId.WILLS) == 0
+                || !context.shard().has(FormatFeature.DEFERRED_MESSAGES)) {
+            return newRuns;
+        }
+        NewRun first = newRuns.get(0).part(entry, 1, true);
+        return first.countedBytes() > definition.maxBytes() ? List.of(first.asOversized()) : newRuns;
     }
 
     /** Sets the expected position behind the first {@code count} messages of the FORWARD, so a repeat skips them. */
@@ -206,7 +224,8 @@ public final class Inboxes {
      *
      * <p>It drops two kinds of messages that would block the outbox forever, and counts them as dropped: those without
      * a message key for a state queue, and one that alone exceeds the byte limit of a queue that drops its oldest
-     * messages. For any other queue, a message that is too large stays in the outbox.
+     * messages. For any other queue, a message that is too large stays in the outbox, unless it is
+     * {@linkplain NewRun#oversized oversized}.
      *
      * @param storeMessages stores messages in order, and returns the number of stored ones
      * @return the number of messages, counted from the start, that were stored or dropped

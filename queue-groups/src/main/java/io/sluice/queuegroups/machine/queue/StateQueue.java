@@ -257,7 +257,9 @@ public final class StateQueue implements Queue {
         for (NewRun single : NewRun.singles(newRuns, entry)) {
             StateUpdate update = StateUpdate.of(single, entry);
             StateRow row = table.find(update.key());
-            if (!fits(update, valueBytes(row), table.keyCount(), table.valueBytes())) {
+            // An oversized value needs only one free byte.
+            long exemptBytes = single.oversized() ? Math.max(0, update.valueBytes() - 1) : 0;
+            if (!fits(update, valueBytes(row), table.keyCount(), table.valueBytes() - exemptBytes)) {
                 break;
             }
             apply(update, row, false);

@@ -109,7 +109,7 @@ final class TopicIntake {
             totals.countDropped(run.count() - retainedCount, DropReason.UNROUTED);
         }
         for (TopicMessageList list : to) {
-            list.publish(run, newRun.delayMs());
+            list.publish(run, newRun.delayMs(), newRun.oversized());
             list.extras.indexTimes(run, entry, newRun.offset());
             subscriptions.wakeIdleSubscriptions(list);
         }

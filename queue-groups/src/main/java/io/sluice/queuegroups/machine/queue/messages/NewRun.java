@@ -13,14 +13,20 @@ import java.util.List;
  * @param run the messages, without a position yet
  * @param delayMs the time until they become ready; 0 for none, or {@link DelayedRuns#QUEUE_DELAY} for the queue's delay
  * @param partition the partition to which they belong. It is 0 if none was assigned, and they then stay in this group
+ * @param oversized whether it is one confirmed message that alone exceeds its queue's {@code maxBytes}. It then fits
+ *     wherever any capacity remains, since it would otherwise wait forever
  */
-public record NewRun(int offset, Run run, long delayMs, int partition) {
+public record NewRun(int offset, Run run, long delayMs, int partition, boolean oversized) {
     public NewRun(int offset, Run run, long delayMs) {
-        this(offset, run, delayMs, 0);
+        this(offset, run, delayMs, 0, false);
     }
 
     public NewRun forPartition(int other) {
-        return new NewRun(offset, run, delayMs, other);
+        return new NewRun(offset, run, delayMs, other, oversized);
+    }
+
+    public NewRun asOversized() {
+        return new NewRun(offset, run, delayMs, partition, true);
     }
 
     public static long messages(List<NewRun> newRuns) {
@@ -70,7 +76,7 @@ public record NewRun(int offset, Run run, long delayMs, int partition) {
 
     /** Returns how many messages from the start stay within both limits, by their {@link #countedBytes()}. */
     public int fitting(ByteBuffer entry, long maxMessages, long maxBytes) {
-        if (run.count() <= maxMessages && run.bytes() <= maxBytes) {
+        if (run.count() <= maxMessages && (oversized ? 1 : run.bytes()) <= maxBytes) {
             return run.count();
         }
         int at = offset;
@@ -141,6 +147,7 @@ public record NewRun(int offset, Run run, long delayMs, int partition) {
                         null,
                         run.overheadEach()),
                 delayMs,
-                partition);
+                partition,
+                oversized);
     }
 }

@@ -223,14 +223,15 @@ public final class TopicMessageList {
      * messages must have their positions, and the caller must have checked with {@link ListCapacity} that they fit.
      *
      * @param delayMs the delay of the publish; a stream ignores it, and also the delay of its definition
+     * @param oversized whether the run may exceed {@code maxBytes}; no message is then dropped for it
      */
-    public void publish(Run run, long delayMs) {
+    public void publish(Run run, long delayMs, boolean oversized) {
         if (definition().isStream()) {
             ready.add(run);
             ListCapacity.dropOverflow(this, new WorkBudget(2 * run.count() + 2));
             return;
         }
-        if (session == null) {
+        if (session == null && !oversized) {
             ListCapacity.dropOldestFor(this, run);
         }
         if (delayed.mustDelay(delayMs, definition().delayMs())) {

@@ -49,7 +49,9 @@ public final class WorkQueueLimits {
             return newRun.run().count();
         }
         int fitting = newRun.fitting(entry, capacityMessages(), countedCapacityBytes());
-        if (fitting == newRun.run().count() || definition().overflow() == OverflowPolicy.REJECT) {
+        if (fitting == newRun.run().count()
+                || newRun.oversized()
+                || definition().overflow() == OverflowPolicy.REJECT) {
             return fitting;
         }
         int max = newRun.fitting(entry, capacityMessages() + available.messages(), capacityBytes() + available.bytes());
