@@ -516,7 +516,7 @@ class Client:
         :param at: instead of ``after_ms``: a datetime with a time zone, or milliseconds since 1970
         :param id: generated if not given. While a message waits under it, another one fails with ALREADY_EXISTS
         :param partition: the one that the message enters. If not given, its key decides
-        :param options: those of ``publish``
+        :param options: those of ``publish``, except ``mandatory``
         """
         if (after_ms is None) == (at is None):
             raise TypeError("schedule needs either after_ms (a delay) or at (a time)")
@@ -1536,6 +1536,8 @@ class _Deferrals:
         message_id = secrets.token_hex(16) if id is None else _deferral_name("id", id)
         request = {**request, "messageId": message_id, "partition": _optional_whole("partition", partition, 0, 32_767)}
         group, fields, timeout_ms = self.client._encode(queue, body, **options)
+        if "mandatory" in fields:
+            raise TypeError(f"{request['op']} takes no mandatory: the message is routed only when it enters its queue")
         self.require_support()
         await self.client._produce(group, {**fields, **request}, timeout_ms)
         return message_id

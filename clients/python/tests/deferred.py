@@ -103,6 +103,7 @@ async def bad_input(client):
     await refused(client.schedule("g/work", "", at=1_800_000_000), "not seconds")
     await refused(client.schedule("g/work", "", at=datetime(2030, 1, 1)), "time zone")
     await refused(client.schedule("g/split", "", after_ms=1, partition=9), "NOT_FOUND")
+    await refused(client.prepare("g/work", "", owner="shop", mandatory=True), "takes no mandatory")
     await refused(client.cancel("g/work", ""), "not empty")
     await refused(client.list_scheduled("g/work", after="x"), "cursor")
     await refused(client.checker("none", "shop", print), "NOT_FOUND")

@@ -26,6 +26,9 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
     static final List<String> OPS = List.of(
             "schedule", "prepare", "cancel", "commit", "rollBack", "listScheduled", "listPrepared", "checkPrepared");
 
+    private static final String OF_PUBLISH =
+            "queue body bodyBase64 key headers ttlMs delayMs priority producer seq overRate";
+
     private static final int DEFAULT_LIST_COUNT = 100;
     private static final int DEFAULT_CHECK_COUNT = 10;
     /** JavaScript would round a larger number. */
@@ -33,6 +36,7 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
 
     /** @param op one of {@link #OPS} */
     void serve(String op, JsonFields fields) {
+        refuseForeignFields(op, fields);
         switch (op) {
             case "schedule" -> defer(fields, schedule(fields));
             case "prepare" -> defer(fields, preparation(fields));
@@ -41,6 +45,24 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
             case "rollBack" -> decide(fields, Decision.ROLL_BACK);
             case "checkPrepared" -> check(fields);
             default -> list(fields, op.equals("listPrepared"));
+        }
+    }
+
+    /** Refuses a field of another op, since the caller expects an effect that it would not have. */
+    static void refuseForeignFields(String op, JsonFields fields) {
+        String own = switch (op) {
+            case "schedule" -> "messageId afterMs atMs partition " + OF_PUBLISH;
+            case "prepare" -> "messageId owner checkAfterMs partition " + OF_PUBLISH;
+            case "cancel", "commit", "rollBack" -> "queue messageId token";
+            case "checkPrepared" -> "group owner maxMessages";
+            default -> "queue after maxMessages";
+        };
+        List<String> allowed = List.of(("op id " + own).split(" ", -1));
+        for (String field : fields.names()) {
+            if (!allowed.contains(field)) {
+                fields.fail(field + " does not apply to " + op + ": remove it. The fields of " + op + " are "
+                        + own.replace(" ", ", "));
+            }
         }
     }
 
@@ -64,9 +86,6 @@ record JsonDeferrals(ClientConnection connection, JsonClient client, JsonPublish
     private void defer(JsonFields fields, Deferral deferral) {
         int partition = (int) fields.number("partition", Partitioner.ANY, 0, Partitions.MAX_COUNT - 1);
         fields.check(deferral.problem());
-        if (fields.has("ack")) {
-            fields.fail("a scheduled or prepared message cannot ack others: ack them after its confirm");
-        }
         publishes.publish(fields, JsonRequests.message(fields), deferral.inPartition(partition));
     }
 

@@ -48,6 +48,11 @@ final class JsonFields {
         }
     }
 
+    /** Returns the names of the given fields that any op knows, in their order. */
+    List<String> names() {
+        return object.fieldNames().stream().filter(this::has).toList();
+    }
+
     boolean has(String field) {
         return object.getValue(field) != null;
     }

@@ -308,6 +308,9 @@ class DeferredMessagesIT {
                     .as(wrong)
                     .isEqualTo(400);
         }
+        assertThat(post(tenant, "prepare", named + ",'body':'','owner':'shop','afterMs':1}")
+                        .getString("detail"))
+                .contains("afterMs does not apply to prepare");
         assertThat(post(tenant, "cancel", "{'queue':'g/q','messageId':''}").getInteger("status"))
                 .isEqualTo(400);
         assertThat(post(tenant, "listPrepared", "{'queue':'q'}").getInteger("status"))
