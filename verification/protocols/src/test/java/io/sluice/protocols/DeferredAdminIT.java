@@ -205,6 +205,22 @@ class DeferredAdminIT {
     }
 
     @Test
+    void aChangeToAStateQueueCountsThemAndNeedsForce() throws Exception {
+        String plain = "/groups/g/queues/plain";
+        admin("PUT", plain, "{}");
+        for (Deferral each : List.of(Deferral.afterDelay("s", HOUR_MS), Deferral.prepared("p", "shop", HOUR_MS))) {
+            Account.eventually(
+                    () -> publisher.defer("plain", Message.of(""), each).join());
+        }
+        String warning = "has 2 scheduled or prepared messages; those without a key are dropped";
+        String state = JsonObject.of("form", "state").encode();
+        assertThat(account.admin("PUT", plain + "?dryRun=true&force=true", state)
+                        .encode())
+                .contains(warning);
+        assertThatThrownBy(() -> account.admin("PUT", plain, state)).hasMessageContainingAll("409", warning);
+    }
+
+    @Test
     void theySurviveAnUndeletionAndAMerge() {
         deferBothKinds();
         List<JsonObject> before = lists();

@@ -34,6 +34,9 @@ final class QueueTypeConsequences {
     /** The part of {@code held} that waits in outboxes. Any subscription may get it. */
     private final long waiting;
 
+    /** The scheduled and prepared messages, which are no part of {@code held}. */
+    private final long deferred;
+
     private final List<SubscriptionStats> subscriptions;
     private final List<Consequence> found = new ArrayList<>();
 
@@ -57,6 +60,8 @@ final class QueueTypeConsequences {
         this.heldBytes = stats.bytes() + arriving.bytes();
         long entered = stats.ready() + stats.delayed() + (retains ? 0 : stats.unacked());
         this.held = entered + waiting;
+        this.deferred = details.figures().getOrDefault(QueueDetails.SCHEDULED, 0L)
+                + details.figures().getOrDefault(QueueDetails.PREPARED, 0L);
     }
 
     List<Consequence> list() {
@@ -83,6 +88,13 @@ final class QueueTypeConsequences {
         if (to == GroupForm.STATE) {
             // Also if it is empty at this moment: its producers may fill it before the change arrives.
             loss(held, "messages without a key, and all but the newest of each key, are dropped");
+            if (deferred > 0) {
+                loss(
+                        deferred,
+                        "has " + plural(deferred, "scheduled or prepared message")
+                                + "; those without a key are dropped when they are due or committed:"
+                                + " list and decide them first");
+            }
             note("publishes without a key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
             releasedHistory(to);
