@@ -3,7 +3,6 @@ package io.sluice.gateway.session.producer;
 import io.sluice.config.ShardNumbers;
 import io.sluice.gateway.session.scope.OpenRequests;
 import io.sluice.gateway.session.scope.SessionScope;
-import io.sluice.gateway.shards.ShardCall;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
@@ -16,8 +15,6 @@ import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,18 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class TransactSession {
-    /**
-     * So many retransmissions take about 15 s. A client thus learns of an unavailable shard before it abandons its
-     * connection.
-     */
-    private static final int MAX_REPEATS = 3;
-
     /** This many bytes of a step cost as much as one range of acks. */
     private static final int BYTES_PER_RANGE = 128;
 
     private final SessionScope scope;
     private final OpenRequests requests;
-    private final Set<ShardCall> calls = new LinkedHashSet<>(2);
 
     public TransactSession(SessionScope scope) {
         this.scope = scope;
@@ -90,18 +80,14 @@ public final class TransactSession {
     }
 
     private void call(GroupView home, TransactionStep step, Promise<StepOutcome> done) {
-        ShardCall call =
-                ShardCall.start(scope.shards, scope.route(home), new TransactCommand(step), MAX_REPEATS, event -> {
-                    if (event instanceof ShardEvent.Transacted transacted) {
-                        scope.flow.operations.settled(
-                                transacted.outcome().entries().size());
-                        done.complete(transacted.outcome());
-                    } else if (event instanceof ShardEvent.Failed failed) {
-                        done.fail(Refusal.of(failed.code(), failed.explanation()));
-                    }
-                });
-        calls.add(call);
-        done.future().onComplete(result -> calls.remove(call));
+        requests.call(scope.route(home), new TransactCommand(step), done, event -> {
+            if (event instanceof ShardEvent.Transacted transacted) {
+                scope.flow.operations.settled(transacted.outcome().entries().size());
+                done.complete(transacted.outcome());
+            } else if (event instanceof ShardEvent.Failed failed) {
+                done.fail(Refusal.of(failed.code(), failed.explanation()));
+            }
+        });
     }
 
     /**
@@ -109,7 +95,6 @@ public final class TransactSession {
      * client may continue over another connection, which a retransmission from this one must not disturb.
      */
     public void end() {
-        calls.forEach(ShardCall::cancel);
         requests.end();
     }
 }

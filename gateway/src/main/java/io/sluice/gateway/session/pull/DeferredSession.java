@@ -5,7 +5,6 @@ import io.sluice.gateway.session.scope.OpenRequests;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
-import io.sluice.gateway.shards.ShardCall;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.Deferral;
@@ -29,9 +28,7 @@ import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
@@ -41,14 +38,10 @@ import java.util.stream.IntStream;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class DeferredSession {
-    /** So many retransmissions take about 15 s. */
-    private static final int MAX_REPEATS = 3;
-
     private final SessionScope scope;
     private final QueueLookup lookup;
     private final OpenRequests requests;
     private final PageReads pages;
-    private final Set<ShardCall> calls = new LinkedHashSet<>(2);
 
     public DeferredSession(SessionScope scope, QueueLookup lookup) {
         this.scope = scope;
@@ -162,17 +155,13 @@ public final class DeferredSession {
     private Future<Long> send(Route route, Payload command, long bytes) {
         return requests.open(
                 bytes,
-                done -> requests.runWhenAllowed(() -> {
-                    ShardCall call = ShardCall.start(scope.shards, route, command, MAX_REPEATS, event -> {
-                        if (event instanceof ShardEvent.Decided decided) {
-                            done.complete(decided.response());
-                        } else if (event instanceof ShardEvent.Failed failed) {
-                            done.fail(Refusal.of(failed));
-                        }
-                    });
-                    calls.add(call);
-                    done.future().onComplete(result -> calls.remove(call));
-                }));
+                done -> requests.runWhenAllowed(() -> requests.call(route, command, done, event -> {
+                    if (event instanceof ShardEvent.Decided decided) {
+                        done.complete(decided.response());
+                    } else if (event instanceof ShardEvent.Failed failed) {
+                        done.fail(Refusal.of(failed));
+                    }
+                })));
     }
 
     /** Returns partition 0 of a defined queue, whichever partition the address names. */
@@ -210,7 +199,6 @@ public final class DeferredSession {
      * Stops retransmitting the pending commands, which the shard may still apply, and completes none of their futures.
      */
     public void end() {
-        calls.forEach(ShardCall::cancel);
         requests.end();
     }
 }

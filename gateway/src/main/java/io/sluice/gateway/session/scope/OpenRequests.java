@@ -1,15 +1,21 @@
 package io.sluice.gateway.session.scope;
 
+import io.sluice.gateway.shards.Route;
+import io.sluice.gateway.shards.ShardCall;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.Payload;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Limits the pending requests of one kind in one session: its declarations, its changes of routing, its steps of Kafka
- * transactions, or the changes of one session state. It also lets tasks wait for the tenant's rate of operations;
- * {@link #open} alone does not wait.
+ * transactions, its requests about deferred messages, or the changes of one session state. It also lets tasks wait
+ * for the tenant's rate of operations; {@link #open} alone does not wait.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -18,7 +24,14 @@ public final class OpenRequests {
     private static final int OVERHEAD_BYTES = 512;
     private static final int RETRY_MS = 100;
 
+    /**
+     * So many retransmissions take about 15 s. A client thus learns of an unavailable shard before it abandons its
+     * connection.
+     */
+    private static final int MAX_REPEATS = 3;
+
     private final SessionScope scope;
+    private final Set<ShardCall> calls = new LinkedHashSet<>(0);
     private int count;
     private long chargedBytes;
     private boolean ended;
@@ -78,10 +91,22 @@ public final class OpenRequests {
     }
 
     /**
-     * Releases the memory of the pending requests, and drops their responses and the tasks that wait for the rate.
-     * Commands that were sent already are not cancelled.
+     * Sends the command of an open request, and retransmits it until the request is done or {@link #end} is called.
+     *
+     * @param response receives the shard's response, and completes {@code done}
+     */
+    public void call(Route route, Payload command, Promise<?> done, Consumer<ShardEvent> response) {
+        ShardCall call = ShardCall.start(scope.shards, route, command, MAX_REPEATS, response);
+        calls.add(call);
+        done.future().onComplete(result -> calls.remove(call));
+    }
+
+    /**
+     * Releases the memory of the pending requests, and drops their responses and the tasks that wait for the rate. It
+     * stops the retransmissions of {@link #call}, but the shard may still apply any command that was sent.
      */
     public void end() {
+        calls.forEach(ShardCall::cancel);
         ended = true;
         charge(-chargedBytes);
     }
