@@ -86,8 +86,7 @@ final class QueueTypeConsequences {
             widenedSubscription();
         }
         if (to == GroupForm.STATE) {
-            // Also if it is empty at this moment: its producers may fill it before the change arrives.
-            loss(held, "messages without a key, and all but the newest of each key, are dropped");
+            // First, since a refusal names only one loss, and no depth shows these messages.
             if (deferred > 0) {
                 loss(
                         deferred,
@@ -95,6 +94,8 @@ final class QueueTypeConsequences {
                                 + "; those without a key are dropped when they are due or committed:"
                                 + " list and decide them first");
             }
+            // Also if it is empty at this moment: its producers may fill it before the change arrives.
+            loss(held, "messages without a key, and all but the newest of each key, are dropped");
             note("publishes without a key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
             releasedHistory(to);
