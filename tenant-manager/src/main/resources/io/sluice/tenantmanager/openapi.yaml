@@ -7740,7 +7740,7 @@ components:
               description: Such as `consumer` or `connect`. Empty if the group never had members.
               type: string
             groupProtocol:
-              description: The `group.protocol` of its present or last members, `classic` or `consumer`.
+              description: The `group.protocol` of its present or last members, `classic` or `consumer`; or `rocketmq`.
               type: string
             members:
               description: >-

@@ -9,6 +9,7 @@ import io.sluice.gateway.spi.StreamReader.From;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.gatewayrocketmq.wire.MessageCodec;
+import io.sluice.gatewayrocketmq.wire.MessageProperties;
 import io.sluice.gatewayrocketmq.wire.Position;
 import io.sluice.gatewayrocketmq.wire.RocketMessage;
 import io.sluice.gatewayrocketmq.wire.StoredForm;
@@ -117,7 +118,10 @@ final class PulledMessages implements StreamReader.Sink {
             ByteBuf out = Unpooled.buffer(found.stream()
                     .mapToInt(each -> each.message.body().length + 256)
                     .sum());
-            found.forEach(each -> encoder.write(each.message, each.place, out));
+            for (Pulled each : found) {
+                each.message.properties().putIfAbsent(MessageProperties.REGION, MessageProperties.DEFAULT_REGION);
+                encoder.write(each.message, each.place, out);
+            }
             encoded = ByteBufUtil.getBytes(out);
             found.clear();
         }

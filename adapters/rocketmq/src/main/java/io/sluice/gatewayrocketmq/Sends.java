@@ -53,6 +53,7 @@ final class Sends {
     private final Transactions transactions;
     private final MessageCodec codec;
     private final AppendLanes lanes;
+    private final SocketWait socketWait;
     private final DeferredPublisher deferred;
     private final byte[] bornHost;
 
@@ -62,7 +63,11 @@ final class Sends {
         this.groups = groups;
         this.transactions = transactions;
         this.codec = codec;
-        this.lanes = new AppendLanes(link.gateway, link.input::pause);
+        this.socketWait = new SocketWait(link.loop::nowMs);
+        this.lanes = new AppendLanes(link.gateway, full -> {
+            socketWait.inputWasPaused();
+            link.input.pause(full);
+        });
         this.deferred = new DeferredPublisher(link);
         this.bornHost = Objects.requireNonNullElse(
                 NetUtil.createByteArrayFromIpAddressString(link.wire.remoteHost()), new byte[Integer.BYTES]);
@@ -77,15 +82,23 @@ final class Sends {
         return Future.succeededFuture()
                 .compose(begun -> {
                     topics.requirePublish(request.topic());
+                    if (socketWait.isTooLong(request.bornMs())
+                            && !request.command().isOneWay()) {
+                        throw Declined.of(ErrorCode.THROTTLED, AppendLanes.OVER_RATE);
+                    }
                     return link.loop.bodies.plain(link, request.command().body(), request.systemFlag());
                 })
                 .map(body -> messages(request, body))
-                .onFailure(cause -> link.core.countRejected(
-                        cause instanceof Declined declined && declined.code == ResponseCode.NO_PERMISSION
-                                ? ErrorCode.FORBIDDEN
-                                : ErrorCode.BAD_FRAME,
-                        1))
+                .onFailure(cause -> link.core.countRejected(rejectionOf(cause), 1))
                 .compose(messages -> send(request, messages));
+    }
+
+    private static ErrorCode rejectionOf(Throwable cause) {
+        return switch (cause instanceof Declined declined ? declined.code : ResponseCode.SYSTEM_ERROR) {
+            case NO_PERMISSION -> ErrorCode.FORBIDDEN;
+            case SYSTEM_BUSY -> ErrorCode.THROTTLED;
+            default -> ErrorCode.BAD_FRAME;
+        };
     }
 
     private List<RocketMessage> messages(SendRequest request, byte[] body) {
@@ -93,6 +106,11 @@ final class Sends {
         if (request.isBatch()
                 && (Topics.isRetry(request.topic()) || messages.stream().anyMatch(this::waits))) {
             throw Declined.illegal("a batch cannot have delayed, transactional or retried messages: send them singly");
+        } else if (messages.get(0).properties().containsKey(MessageProperties.REPLY_TO)
+                && !Topics.isRetry(request.topic())) {
+            throw new Declined(
+                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                    "Sluice does not serve request and reply: send the reply to a topic of its own");
         }
         return messages;
     }
@@ -283,7 +301,7 @@ final class Sends {
         return link.loop
                 .within(Groups.WAIT_MS, outcome)
                 .map(decided -> decided == DeferralOutcome.CANCELLED
-                        ? Response.of(Map.of("msgId", key))
+                        ? Response.of(Map.of("msgId", key, MessageProperties.REGION, MessageProperties.DEFAULT_REGION))
                         : Response.of(
                                 ResponseCode.ILLEGAL_OPERATION,
                                 "the message was due already, or the handle is of another topic"));

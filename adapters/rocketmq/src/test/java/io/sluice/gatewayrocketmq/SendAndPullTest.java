@@ -188,7 +188,7 @@ class SendAndPullTest {
                 MessageWriter.toBuffer(wide.withOrigin(new OriginSection(OriginSection.ROCKETMQ, new byte[20]))));
         rig.node.publish("signed/other", MessageWriter.toBuffer(Message.of("next")));
         List<MessageExt> both = RocketRig.messages(client.pull(0, "topic=other"));
-        assertThat(both.get(0).getProperties()).containsOnlyKeys("UNIQ_KEY", "TAGS", "KEYS");
+        assertThat(both.get(0).getProperties()).containsOnlyKeys("UNIQ_KEY", "TAGS", "KEYS", "MSG_REGION");
         assertThat(both.get(1).getMsgId()).hasSize(32).isNotEqualTo(both.get(0).getMsgId());
         assertThat(MessageProperties.encode(Map.of("long", "x".repeat(33_000), "a", "b")))
                 .hasSize(4);
@@ -293,5 +293,12 @@ class SendAndPullTest {
         rig.node.shards.lose(CommandType.OPEN_PRODUCER, 0);
         rig.node.passEverywhere(2_000);
         assertThat(RocketRig.texts(rig.connect(0).pull(0))).containsExactly("b");
+    }
+
+    @Test
+    void aRequestForAReplyIsRefusedBeforeAnyHandlerGetsIt() {
+        assertThat(client.send("ping", "properties=REPLY_TO_CLIENT\u0001c").getRemark())
+                .contains("request and reply");
+        assertThat(client.pull(0).getCode()).isEqualTo(19);
     }
 }

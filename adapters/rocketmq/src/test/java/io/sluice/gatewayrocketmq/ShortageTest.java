@@ -2,6 +2,8 @@ package io.sluice.gatewayrocketmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.tenantmanager.api.Limits;
@@ -40,6 +42,37 @@ class ShortageTest {
         assertThat(limited.node.stats(RocketRig.STREAM).accepted()
                         + limited.node.deferred(RocketRig.STREAM).scheduled())
                 .isEqualTo(400);
+    }
+
+    @Test
+    void aBacklogOfAsynchronousSendsIsRefusedBeforeItsTimeout() {
+        RocketRig limited = new RocketRig(new AdapterRig(true));
+        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(50, 1));
+        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig.Client sender = limited.connect(0);
+        long startMs = limited.node.time.nowNs() / 1_000_000;
+        // The client makes five sends in 25 ms, which is four times the rate.
+        for (long bornMs = startMs + 25; bornMs <= startMs + 4_000; bornMs += 25) {
+            while (!sender.socket.isReadByNode() || limited.node.time.nowNs() / 1_000_000 < bornMs) {
+                limited.node.passEverywhere(5);
+            }
+            ByteBuf five = Unpooled.buffer();
+            for (int i = 0; i < 5; i++) {
+                five.writeBytes(sender.encode(RequestCode.SEND_MESSAGE, new byte[50_000], "bornTimestamp=" + bornMs));
+            }
+            sender.socket.send(five);
+        }
+        assertThat(limited.node.time.nowNs() / 1_000_000 - startMs).isLessThan(5_500);
+        limited.node.passEverywhere(1_100);
+
+        assertThat(IntStream.rangeClosed(1, 800).mapToObj(sender::response))
+                .doesNotContainNull()
+                .extracting(response -> response.getCode())
+                .containsOnly(0, 2);
+        limited.node.passEverywhere(2_500);
+        assertThat(sender.send("after its clock was set back", "bornTimestamp=1")
+                        .getCode())
+                .isZero();
     }
 
     @Test

@@ -19,7 +19,7 @@ export const DEFERRED_STATES = [["scheduled", "Scheduled"], ["prepared", "Prepar
 /** @type {Record<string, Decision[]>} */
 const DECISIONS = {
   scheduled: [{
-    route: "cancel", button: "Cancel…", title: "Cancel the scheduled message?", action: "Drop the message",
+    route: "cancel", button: "Cancel…", title: "Drop the scheduled message?", action: "Drop the message",
     effect: "is never delivered.", outcome: "cancelled",
   }],
   prepared: [{

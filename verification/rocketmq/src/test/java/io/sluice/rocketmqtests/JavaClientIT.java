@@ -120,8 +120,8 @@ class JavaClientIT {
         consumer.shutdown();
         producer.send(message("later"), FIRST);
         JsonObject group = consumerGroup();
-        assertThat(List.of(group.getString("id"), group.getString("protocolType")))
-                .containsExactly("%ROCKETMQ%billing", "rocketmq");
+        assertThat(List.of(group.getString("id"), group.getString("protocolType"), group.getString("groupProtocol")))
+                .containsExactly("%ROCKETMQ%billing", "rocketmq", "rocketmq");
         assertThat(group.getLong("lag")).isEqualTo(1);
         start(consumer("billing", TOPIC, "*", received));
         assertThat(received.texts(1)).containsExactly("later");

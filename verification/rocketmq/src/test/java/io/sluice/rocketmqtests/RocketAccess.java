@@ -29,6 +29,8 @@ record RocketAccess(String address, String accessKeyId, String secret) {
         System.setProperty("rocketmq.log.root", directory);
         System.setProperty("rocketmq.client.logRoot", directory);
         System.setProperty("rocketmq.client.localOffsetStoreDir", directory);
+        // It includes the TLS handshake, which is slow in cold JVMs on a busy machine.
+        System.setProperty("com.rocketmq.remoting.client.connect.timeout", "20000");
     }
 
     /** Creates a tenant on the plan {@code standard}, and a key that may do everything. */

@@ -21,6 +21,12 @@ public final class MessageProperties {
     public static final String CHECK_COUNT = "TRANSACTION_CHECK_TIMES";
     public static final String RETRY_TOPIC = "RETRY_TOPIC";
     public static final String ORIGIN_ID = "ORIGIN_MESSAGE_ID";
+    public static final String REPLY_TO = "REPLY_TO_CLIENT";
+
+    /** Clients of version 5 write no trace of a delivery or a recall without a region. */
+    public static final String REGION = "MSG_REGION";
+
+    public static final String DEFAULT_REGION = "DefaultRegion";
 
     /** Leaves room for what a retry or a check adds. */
     public static final int MAX_SENT_BYTES = 32_000;
@@ -44,6 +50,7 @@ public final class MessageProperties {
             CHECK_COUNT,
             RETRY_TOPIC,
             ORIGIN_ID,
+            REGION,
             "WAIT",
             "INSTANCE_ID",
             "MIN_OFFSET",

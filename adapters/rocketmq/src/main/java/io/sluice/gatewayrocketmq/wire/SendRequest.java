@@ -40,6 +40,11 @@ public record SendRequest(Command command) {
         return command.integer(name("sysFlag", "f"), 0);
     }
 
+    /** Returns when the request was made, by the client's clock. */
+    public long bornMs() {
+        return command.number(name("bornTimestamp", "g"), 0);
+    }
+
     public int maxRetries() {
         return command.integer(name("maxReconsumeTimes", "l"), DEFAULT_MAX_RETRIES);
     }
@@ -51,7 +56,7 @@ public record SendRequest(Command command) {
 
     /** @param body the request's body without compression */
     public List<RocketMessage> messages(byte[] body, byte[] bornHost) {
-        long bornMs = command.number(name("bornTimestamp", "g"), 0);
+        long bornMs = bornMs();
         int retries = Math.max(0, command.integer(name("reconsumeTimes", "j"), 0));
         if (!isBatch()) {
             Map<String, String> properties = properties(command.text(name("properties", "i"), ""));

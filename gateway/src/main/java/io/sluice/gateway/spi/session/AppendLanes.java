@@ -44,7 +44,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
     /** The time between two attempts, and between two checks of the deadlines. */
     private static final int TICK_MS = 50;
 
-    private static final String OVER_RATE =
+    public static final String OVER_RATE =
             "the message waited a second for a publish rate: send more slowly, or raise the limit";
     private static final String NO_SHARD = "the partition's shard does not respond: send the message again";
 

@@ -64,7 +64,11 @@ public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues, GroupMem
         JsonObject view = new JsonObject()
                 .put("id", group.id())
                 .put("protocolType", ConsumerGroupEntries.shownType(group.protocolType()))
-                .put("groupProtocol", ConsumerGroupEntries.groupProtocol(group.protocolType()))
+                .put(
+                        "groupProtocol",
+                        ConsumerGroupEntries.isOfRocketMq(group.id(), group.protocolType())
+                                ? ConsumerGroupEntries.ROCKETMQ_TYPE
+                                : ConsumerGroupEntries.groupProtocol(group.protocolType()))
                 .put("members", group.memberCount());
         return withSums(
                         view,
