@@ -33,6 +33,7 @@ public record DeferredPage(List<Item> items, Cursor next) {
      * @param queueId 0 for {@link Part#OVERDUE}
      * @param keyName the API key that has prepared the messages; empty except for {@link Part#OVERDUE}
      * @param owner likewise
+     * @param skippedQueueIds the queues whose messages are left out; empty except for {@link Part#OVERDUE}
      * @param whole whether to return bodies of over 64 KiB without truncating them
      */
     public record Query(
@@ -44,10 +45,12 @@ public record DeferredPage(List<Item> items, Cursor next) {
             int maxCount,
             String keyName,
             String owner,
+            List<Long> skippedQueueIds,
             boolean whole) {
         /** Requests scheduled or prepared messages of one queue. */
         public static Query of(long tenantId, QueueId queue, Part part, Cursor after, int maxCount, boolean whole) {
-            return new Query(tenantId, queue.groupId(), queue.queueId(), part, after, maxCount, "", "", whole);
+            return new Query(
+                    tenantId, queue.groupId(), queue.queueId(), part, after, maxCount, "", "", List.of(), whole);
         }
 
         /** Returns {@code maxCount} within the limits of a page. */

@@ -14,6 +14,7 @@ import io.sluice.queuegroups.machine.queue.deferred.WaitingMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Provides read-only queries about scheduled and prepared messages. Frozen queues count as missing. */
@@ -52,7 +53,12 @@ public final class DeferredQueries {
         if (queues == null) {
             return null;
         } else if (query.part() == DeferredPage.Part.OVERDUE) {
-            return overdue(queues, DeferredRuns.ownerOf(query.keyName(), query.owner()), nowMs, max);
+            return overdue(
+                    queues,
+                    DeferredRuns.ownerOf(query.keyName(), query.owner()),
+                    nowMs,
+                    max,
+                    Set.copyOf(query.skippedQueueIds()));
         }
         Queue queue = queues.find(query.queueId());
         QueueDeferrals waiting = queues.deferred().find(query.queueId());
@@ -67,11 +73,11 @@ public final class DeferredQueries {
     }
 
     /** Returns the longest overdue messages of all queues. */
-    private static List<Found> overdue(Queues queues, long owner, long nowMs, int max) {
+    private static List<Found> overdue(Queues queues, long owner, long nowMs, int max, Set<Long> skippedIds) {
         List<Found> found = new ArrayList<>();
         queues.deferred().forEach((waiting, queueId) -> {
             List<WaitingMessage> overdue = waiting.prepared().overdue(owner, nowMs, max);
-            Queue queue = overdue.isEmpty() ? null : queues.find(queueId);
+            Queue queue = overdue.isEmpty() || skippedIds.contains(queueId) ? null : queues.find(queueId);
             if (queue != null) {
                 found.addAll(of(queue, overdue));
                 found.sort(Comparator.comparingLong(each -> each.message.run().readyMs()));

@@ -297,7 +297,8 @@ class WireTest {
     @Test
     void pagesOfDeferredMessagesCrossTheBus() {
         var cursor = new DeferredPage.Cursor(4, 5);
-        var query = new DeferredPage.Query(1, 2, 3, DeferredPage.Part.OVERDUE, cursor, 6, "key", "shop", true);
+        var query =
+                new DeferredPage.Query(1, 2, 3, DeferredPage.Part.OVERDUE, cursor, 6, "key", "shop", List.of(7L), true);
         ShardAsk sent = new ShardAsk.Asking(ShardQuestion.DEFERRED, query);
         assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
         var item = new DeferredPage.Item(1, "q", 2, 3, 4, true, 5, ByteBuffer.wrap(new byte[] {6, 7}));

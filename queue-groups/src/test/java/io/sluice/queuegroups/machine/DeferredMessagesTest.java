@@ -56,6 +56,18 @@ class DeferredMessagesTest extends DeferringRig {
     }
 
     @Test
+    void aBusyQueueKeepsOnlyItsLatestOutcomesForLong() {
+        for (int id = 0; id <= RecentOutcomes.MAX_LASTING_COUNT; id++) {
+            schedule(OTHER, id, 1_000);
+            decide(OTHER, id, CANCEL);
+        }
+        group.pass(RecentOutcomes.MIN_AGE_MS - 1_000);
+        assertThat(decide(OTHER, 0, CANCEL)).isEqualTo(CANCELLED);
+        group.pass(70_000);
+        assertThat(List.of(decide(OTHER, 0, CANCEL), decide(OTHER, 1, CANCEL))).containsExactly(UNKNOWN, CANCELLED);
+    }
+
+    @Test
     void anIdIsRefusedWhileItWaitsAndALateRepeatSparesItsNextMessage() {
         assertThat(List.of(schedule(OTHER, 1, 1_000), schedule(OTHER, 1, 5), prepare(OTHER, 1, "shop")))
                 .containsExactly("OK", "ALREADY_EXISTS", "OK");

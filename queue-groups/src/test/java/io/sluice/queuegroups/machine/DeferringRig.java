@@ -103,7 +103,8 @@ abstract class DeferringRig extends DividedQueueRig {
 
     /** What a gateway would log after it has asked for overdue messages. */
     CheckPreparedCommand checking(String keyName, String owner) {
-        var query = new DeferredPage.Query(TENANT, GROUP, 0, Part.OVERDUE, Cursor.START, 10, keyName, owner, true);
+        var query = new DeferredPage.Query(
+                TENANT, GROUP, 0, Part.OVERDUE, Cursor.START, 10, keyName, owner, List.of(), true);
         return new CheckPreparedCommand(group.home().machine.deferred().page(query, group.home().nowMs).stream()
                 .map(found -> new CheckPreparedCommand.Overdue(
                         found.queueId(), found.message().checkCount(), "m" + numberOf(found)))

@@ -211,11 +211,14 @@ class DeferredMessagesIT {
         tenant.createQueue("g/secret");
         tenant.createQueue("g/q");
         try (SluiceClient wide = node.connect(tenant.name(), key(tenant, "app", "publish:g/*"))) {
-            for (String queue : List.of("secret", "q")) {
-                wide.publisher("g")
-                        .defer(queue, keyed(queue), Deferral.prepared(queue, "shop", 0))
+            // More forbidden messages are overdue than one poll takes.
+            Publisher publisher = wide.publisher("g");
+            for (int i = 0; i < 12; i++) {
+                publisher
+                        .defer("secret", keyed("s"), Deferral.prepared("s" + i, "shop", 0))
                         .get();
             }
+            publisher.defer("q", keyed("q"), Deferral.prepared("q", "shop", 0)).get();
         }
         node.local().admin("DELETE", "/v1/tenants/" + tenant.name() + "/keys/app", "");
         try (SluiceClient narrow = node.connect(tenant.name(), key(tenant, "app", "publish:g/q"))) {

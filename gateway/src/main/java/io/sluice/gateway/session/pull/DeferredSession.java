@@ -30,6 +30,7 @@ import io.sluice.tenantmanager.api.QueueView;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -103,6 +104,26 @@ public final class DeferredSession {
                     ErrorCode.NOT_FOUND,
                     Names.isValid(group) ? "there is no queue group " + group : "no queue group can have that name");
         }
+        // Logins that share the name of an API key may have different permissions.
+        Predicate<String> permitted = queue -> scope.principal.permissions().mayPublish(group, queue);
+        return overdue(home, owner, maxMessages, List.of())
+                .compose(found -> found.stream().map(Item::queue).allMatch(permitted)
+                        ? Future.succeededFuture(found)
+                        : overdue(home, owner, maxMessages, idsOf(home, permitted.negate())))
+                .map(found -> found.stream()
+                        .filter(each -> permitted.test(each.queue()))
+                        .toList())
+                .compose(own -> take(scope.route(home), own));
+    }
+
+    private static List<Long> idsOf(GroupView group, Predicate<String> queueNames) {
+        return group.queues().entrySet().stream()
+                .filter(each -> queueNames.test(each.getKey()))
+                .map(each -> each.getValue().queueId())
+                .toList();
+    }
+
+    private Future<List<Item>> overdue(GroupView home, String owner, int maxMessages, List<Long> skippedQueueIds) {
         DeferredPage.Query query = new DeferredPage.Query(
                 scope.principal.tenantId(),
                 home.groupId(),
@@ -112,13 +133,10 @@ public final class DeferredSession {
                 Math.min(maxMessages, CheckPreparedCommand.MAX_COUNT),
                 scope.principal.keyName(),
                 owner,
+                skippedQueueIds,
                 true);
-        return read(home.shard(), query, "there is no queue group " + group)
-                // Logins that share the name of an API key may have different permissions.
-                .map(page -> page.items().stream()
-                        .filter(each -> scope.principal.permissions().mayPublish(group, each.queue()))
-                        .toList())
-                .compose(permitted -> take(scope.route(home), permitted));
+        return read(home.shard(), query, "there is no queue group " + home.name())
+                .map(DeferredPage::items);
     }
 
     /** Returns those of the overdue messages whose check this session has got. */

@@ -15,8 +15,13 @@ import it.unimi.dsi.fastutil.longs.Long2LongMap;
  */
 public final class RecentOutcomes {
     public static final int MAX_COUNT = 10_000;
-    /** An outcome is remembered at least so long, unless newer ones displace it. */
+    /** So many outcomes are remembered for {@link #MAX_AGE_MS}. That is a small part of the least heap of a tenant. */
+    public static final int MAX_LASTING_COUNT = 1_000;
+
     public static final long MAX_AGE_MS = 3_600_000;
+
+    /** Older ones last only so long. That is enough for the repeat of a decision whose response was lost. */
+    public static final long MIN_AGE_MS = 120_000;
 
     /** Outcomes expire together in steps of about a minute, so that they need few ticks. */
     private static final int STEP_BITS = 16;
@@ -62,9 +67,11 @@ public final class RecentOutcomes {
     }
 
     long nextDueMs() {
-        return isEmpty()
-                ? Run.NEVER
-                : (values.get(values.firstLongKey()) >>> (REQUEST_BITS + OUTCOME_BITS)) << STEP_BITS;
+        if (isEmpty()) {
+            return Run.NEVER;
+        }
+        long expiryMs = (values.get(values.firstLongKey()) >>> (REQUEST_BITS + OUTCOME_BITS)) << STEP_BITS;
+        return values.size() > MAX_LASTING_COUNT ? expiryMs - (MAX_AGE_MS - MIN_AGE_MS) : expiryMs;
     }
 
     void expire(long nowMs, WorkBudget budget) {
