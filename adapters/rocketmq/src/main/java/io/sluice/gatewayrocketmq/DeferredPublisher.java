@@ -1,90 +1,87 @@
 package io.sluice.gatewayrocketmq;
 
-import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
+import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gateway.spi.session.AppendLanes;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the delayed and half messages of one connection, with the same waits as {@link AppendLanes}.
- *
- * <p><em>Confined to:</em> the connection's event loop.
+ * Publishes the delayed and half messages of one connection. It retries through an election. If an earlier attempt was
+ * stored after all, its id refuses the next one. <em>Confined to:</em> the connection's event loop.
  */
-final class DeferredPublisher {
+record DeferredPublisher(RocketLink link) {
     private static final int RETRY_MS = 100;
-    private static final int MAX_ONE_WAY_BYTES = 1 << 20;
-
-    /** Each one-way message counts at least so much, since each is retried by itself. */
-    private static final int MIN_ONE_WAY_BYTES = 4 << 10;
-
-    private final RocketLink link;
-    private long oneWayBytes;
-
-    private record Deferred(QueueAddress queue, ByteBuffer message, boolean oneWay, long sinceMs) {}
-
-    DeferredPublisher(RocketLink link) {
-        this.link = link;
-    }
 
     /**
      * Completes when the message is stored, or fails with a {@link Refusal}.
      *
      * @param message in wire form, with its deferral
-     * @param oneWay whether it waits up to {@link Hold#MAX_MS} for a rate, since no client would hear of a refusal
+     * @param oneWay whether it waits in order for as long as a rate requires, since no client would hear of a refusal
      */
     Future<Void> publish(QueueAddress queue, ByteBuffer message, boolean oneWay) {
-        Promise<Void> stored = Promise.promise();
-        if (oneWay) {
-            int bytes = Math.max(MIN_ONE_WAY_BYTES, message.remaining());
-            countOneWay(bytes);
-            stored.future().onComplete(ended -> countOneWay(-bytes));
-        }
-        publish(new Deferred(queue, message, oneWay, link.loop.nowMs()), stored);
-        return stored.future();
+        Attempts attempts = new Attempts(link, queue, message, oneWay);
+        attempts.next();
+        return attempts.stored.future();
     }
 
-    /** No further request is read while too many one-way messages lack an outcome. */
-    private void countOneWay(long bytes) {
-        boolean wasFull = oneWayBytes > MAX_ONE_WAY_BYTES;
-        oneWayBytes += bytes;
-        if (wasFull != (oneWayBytes > MAX_ONE_WAY_BYTES)) {
-            link.input.pause(!wasFull);
-        }
-    }
+    private static final class Attempts implements AdapterPublisher.Outcome {
+        final Promise<Void> stored = Promise.promise();
+        private final RocketLink link;
+        private final QueueAddress queue;
+        private final ByteBuffer message;
+        private final boolean oneWay;
 
-    /** Retries through an election. If an earlier attempt was stored after all, its id refuses the next one. */
-    private void publish(Deferred deferred, Promise<Void> stored) {
-        int bytes = deferred.message.remaining();
-        link.gateway.publisher.publishOrRefuse(deferred.queue, deferred.message.duplicate(), refusal -> {
+        /** When its patience began. For a one-way message, that is at its first refusal. */
+        private long sinceMs;
+
+        Attempts(RocketLink link, QueueAddress queue, ByteBuffer message, boolean oneWay) {
+            this.link = link;
+            this.queue = queue;
+            this.message = message;
+            this.oneWay = oneWay;
+            this.sinceMs = oneWay ? Long.MAX_VALUE : link.loop.nowMs();
+        }
+
+        void next() {
+            if (oneWay) {
+                link.gateway.publisher.publishPatiently(queue, message.duplicate(), this);
+            } else {
+                link.gateway.publisher.publishOrRefuse(queue, message.duplicate(), this);
+            }
+        }
+
+        @Override
+        public void answered(@Nullable Refusal refusal) {
+            sinceMs = Math.min(sinceMs, link.loop.nowMs());
             if (refusal == null || refusal.code == ErrorCode.ALREADY_EXISTS) {
                 stored.complete();
-            } else if (link.loop.nowMs() - deferred.sinceMs < patienceMs(refusal, deferred.oneWay)
-                    && (deferred.oneWay || link.wire.inflow().hasRoomFor(bytes))) {
-
-                link.wire.inflow().hold(bytes);
+            } else if (link.loop.nowMs() - sinceMs < patienceMs(refusal)
+                    && link.wire.inflow().hasRoomFor(message.remaining())) {
+                link.wire.inflow().hold(message.remaining());
                 link.gateway.after(RETRY_MS, () -> {
-                    link.wire.inflow().hold(-bytes);
+                    link.wire.inflow().hold(-message.remaining());
                     if (!link.gateway.hasEnded()) {
-                        publish(deferred, stored);
+                        next();
                     }
                 });
             } else {
                 stored.fail(refusal);
             }
-        });
-    }
+        }
 
-    /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
-    private int patienceMs(Refusal refusal, boolean oneWay) {
-        boolean isHeld = refusal.ofRate || link.core.publishHold() != null;
-        return switch (refusal.code) {
-            case UNAVAILABLE, NOT_FOUND -> AppendLanes.MAX_OUTAGE_MS;
-            case THROTTLED -> oneWay ? Hold.MAX_MS : isHeld ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
-            default -> 0;
-        };
+        /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
+        private int patienceMs(Refusal refusal) {
+            boolean isHeld = refusal.ofRate || link.core.publishHold() != null;
+            return switch (refusal.code) {
+                case UNAVAILABLE, NOT_FOUND -> AppendLanes.MAX_OUTAGE_MS;
+                case THROTTLED -> oneWay ? AppendLanes.MAX_OUTAGE_MS : isHeld ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
+                default -> 0;
+            };
+        }
     }
 }

@@ -218,6 +218,11 @@ final class RocketLink extends WiredClient {
     }
 
     @Override
+    public void publisherFull(boolean full) {
+        input.pause(full);
+    }
+
+    @Override
     public boolean isStoring() {
         return requests != null && requests.isStoring();
     }
@@ -231,8 +236,16 @@ final class RocketLink extends WiredClient {
         if (requests != null) {
             requests.clientLeft();
             writable();
+            leaveGroupsLater(requests);
         }
         return requests != null;
+    }
+
+    /** The last commits come first, but other members must not wait for minutes of one-way sends. */
+    private void leaveGroupsLater(Requests served) {
+        if (served.isStoring()) {
+            gateway.after(MAX_DRAIN_MS, () -> served.endGroups(!sentAway));
+        }
     }
 
     @Override

@@ -83,10 +83,15 @@ final class Sends {
                 .compose(begun -> {
                     topics.requirePublish(request.topic());
                     if (socketWait.isTooLong(request.bornMs())
+                            && lanes.isThrottled()
                             && !request.command().isOneWay()) {
                         throw Declined.of(ErrorCode.THROTTLED, AppendLanes.OVER_RATE);
                     }
-                    return link.loop.bodies.plain(link, request.command().body(), request.systemFlag());
+                    // A retried message may be stored compressed.
+                    int maxBytes = Topics.isRetry(request.topic())
+                            ? link.gateway.maxPublishBytes()
+                            : link.core.maxMessageBytes();
+                    return link.loop.bodies.plain(link, request.command().body(), request.systemFlag(), maxBytes);
                 })
                 .map(body -> messages(request, body))
                 .onFailure(cause -> link.core.countRejected(rejectionOf(cause), 1))
@@ -128,7 +133,7 @@ final class Sends {
     /** @param partition negative for any */
     private record Target(int partition, boolean oneWay, String producerGroup) {}
 
-    /** Charges messages while they wait for their topic. */
+    /** Charges messages while they wait for their topic. Without room for more, no further request is read. */
     <T> Future<T> holding(List<RocketMessage> messages, Future<T> wait) {
         if (wait.isComplete()) {
             return wait;
@@ -138,7 +143,8 @@ final class Sends {
                         each.body().length + TextHeap.sum(each.properties().values()))
                 .sum();
         if (!link.wire.inflow().hasRoomFor(bytes)) {
-            throw Declined.of(ErrorCode.THROTTLED, "too many messages wait for their topic: send the message again");
+            link.input.pause(true);
+            wait.onComplete(ended -> link.input.pause(false));
         }
         link.wire.inflow().hold(bytes);
         return wait.andThen(ended -> link.wire.inflow().hold(-bytes));

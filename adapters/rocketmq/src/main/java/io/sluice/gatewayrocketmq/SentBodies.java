@@ -27,7 +27,7 @@ final class SentBodies {
      * Completes with the body without compression, which the caller must charge at once. While it waits for memory, no
      * further request is read. It throws {@link Declined}, or fails with that.
      */
-    Future<byte[]> plain(RocketLink link, byte[] body, int systemFlag) {
+    Future<byte[]> plain(RocketLink link, byte[] body, int systemFlag, int maxBytes) {
         if ((systemFlag & COMPRESSED) == 0) {
             return Future.succeededFuture(body);
         }
@@ -37,11 +37,10 @@ final class SentBodies {
             case 2 -> Codec.ZSTD;
             default -> throw Declined.illegal("the compression is unknown: use zlib, LZ4 or zstd");
         };
-        return plain(link, codec, body, Math.max(MIN_ROOM_BYTES, (long) LIKELY_RATIO * body.length));
+        return plain(link, codec, body, Math.max(MIN_ROOM_BYTES, (long) LIKELY_RATIO * body.length), maxBytes);
     }
 
-    private Future<byte[]> plain(RocketLink link, Codec codec, byte[] body, long likelyBytes) {
-        int maxBytes = link.core.maxMessageBytes();
+    private Future<byte[]> plain(RocketLink link, Codec codec, byte[] body, long likelyBytes, int maxBytes) {
         int roomBytes = (int) Math.min(likelyBytes, maxBytes);
         return reserve(link, roomBytes, body.length).compose(room -> {
             byte[] plain = inflate(link, codec, body, room, roomBytes);
@@ -50,7 +49,7 @@ final class SentBodies {
             } else if (roomBytes >= maxBytes) {
                 throw Sends.tooLarge(maxBytes);
             }
-            return plain(link, codec, body, likelyBytes * LIKELY_RATIO);
+            return plain(link, codec, body, likelyBytes * LIKELY_RATIO, maxBytes);
         });
     }
 

@@ -77,9 +77,9 @@ class ShortageTest {
 
     @Test
     void heldPullsDoNotKeepATenantWithoutMemoryFromSending() {
-        client.send("first", "queueId=1");
-        IntStream.range(0, 20).forEach(i -> client.beginPull(0, "sysFlag=2", "queueId=1", "queueOffset=1"));
-        client.send("first");
+        rig.node.admin.makeQueue("signed/other", Map.of("form", "stream"));
+        client.send("opens the producer", "topic=other");
+        IntStream.range(0, 20).forEach(i -> client.beginPull(0, "sysFlag=2", "queueId=1"));
         rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
         rig.node.shards.hold();
         client.oneWay = true;
@@ -88,7 +88,7 @@ class ShortageTest {
         assertThat(client.socket.isReadByNode()).isFalse();
         rig.node.release();
 
-        assertThat(client.send("last").getExtFields()).containsEntry("queueOffset", "41");
+        assertThat(client.send("last").getExtFields()).containsEntry("queueOffset", "40");
         assertThat(client.pull(0).getCode()).isEqualTo(2);
     }
 
@@ -124,12 +124,17 @@ class ShortageTest {
     }
 
     @Test
-    void aMessageOverALoweredQuotaIsCompressedForItsRetry() {
+    void aMessageOverALoweredQuotaIsCompressedForItsRetry() throws Exception {
         client.send("x".repeat(20_000));
         rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 5_000);
 
         assertThat(List.of(sendBack(1), sendBack(-1))).containsOnly(0);
         assertThat(RocketRig.texts(client.pull(0, "topic=%DLQ%g"))).containsExactly("x".repeat(20_000));
+        byte[] packed = CompressorFactory.getCompressor(CompressionType.ZLIB).compress(new byte[20_000], 5);
+        RocketRig.Client ordered = rig.connect(0);
+        ordered.socket.send(ordered.encode(
+                RequestCode.SEND_MESSAGE, packed, "topic=%RETRY%g", "sysFlag=1", "properties=RETRY_TOPIC\u0001t"));
+        assertThat(ordered.await(1).getCode()).isZero();
     }
 
     private int sendBack(int delayLevel) {

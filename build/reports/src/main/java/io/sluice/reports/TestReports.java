@@ -138,7 +138,7 @@ record TestReports(List<Result> results, Map<String, List<String>> unreported) {
                 .orElseGet(() -> new Result(outerClass, Outcome.PASSED, name));
     }
 
-    /** Returns the start of a failure's message and its lines in the test, since CI may keep only the end of its log. */
+    /** Returns a failure's message and its lines in the test, since CI may keep only the end of its log. */
     private static String cause(String stackTrace, String testClass) {
         String message = stackTrace.split("\\R\\s*at ", 2)[0].strip().replaceAll("\\s+", " ");
         return Stream.concat(

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * coordinator loads the group.
  *
  * <p><em>Invariants:</em> a response about members, locks or offsets follows a fenced command in the log, so a deposed
- * coordinator gives none. A write that finds no room is undone, and any other failure ends the store. <em>Confined to:</em> the group's event loop.
+ * coordinator gives none. A write that finds no room is undone, and any other failure ends the store.
+ * <em>Confined to:</em> the group's event loop.
  */
 final class LoadedGroup {
     static final int MAX_WATCH_MS = 5_000;
@@ -123,6 +124,7 @@ final class LoadedGroup {
                 removal.put(offset.name(), "");
             }
         }
+        store.pendingNames().forEach(removal::remove);
         if (!removal.isEmpty()) {
             store.write(removal);
         }
@@ -298,7 +300,10 @@ final class LoadedGroup {
                 name -> client.equals(store.stored().entries().get(LOCK_PREFIX + name));
         // Without room for further locks, the client keeps those that it has.
         return confirmed(changes, granted, isStored).recover(cause -> {
-            granted.stream().filter(isStored.negate()).forEach(locks::remove);
+            locks.entrySet()
+                    .removeIf(each -> each.getValue().client.equals(client)
+                            && changes.containsKey(LOCK_PREFIX + each.getKey())
+                            && !isStored.test(each.getKey()));
             return confirmed(Map.of(), granted, isStored);
         });
     }

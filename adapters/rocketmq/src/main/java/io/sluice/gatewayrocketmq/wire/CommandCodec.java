@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -47,29 +44,10 @@ public final class CommandCodec {
                 throw Declined.malformed("its header is of an unknown type, or exceeds " + MAX_HEADER_BYTES + " bytes");
             }
             byte[] body = ByteBufUtil.getBytes(frame);
-            return type == JSON ? readJson(header, body) : readBinary(header, body);
+            return type == JSON ? JsonHeaders.read(header, body) : readBinary(header, body);
         } catch (IndexOutOfBoundsException e) {
             throw Declined.malformed("a length reaches beyond its frame");
         }
-    }
-
-    private static Command readJson(ByteBuf bytes, byte[] body) {
-        JsonBody header = JsonBody.parse(Buffer.buffer(ByteBufUtil.getBytes(bytes)));
-        Map<String, String> fields = new TreeMap<>();
-        header.object("extFields").json().getMap().forEach((name, value) -> {
-            if (value != null) {
-                fields.put(name, value.toString());
-            }
-        });
-        return new Command(
-                (int) header.number("code"),
-                (int) header.number("version"),
-                (int) header.number("opaque"),
-                (int) header.number("flag"),
-                false,
-                header.text("remark"),
-                fields,
-                body);
     }
 
     private static Command readBinary(ByteBuf in, byte[] body) {
@@ -99,20 +77,12 @@ public final class CommandCodec {
         if (command.binary()) {
             writeBinary(command, out);
         } else {
-            out.writeBytes(json(command).toBuffer().getBytes());
+            JsonHeaders.write(command, out);
         }
         int headerBytes = out.writerIndex() - start - PREFIX_BYTES;
         out.writeBytes(command.body());
         out.setInt(start, out.writerIndex() - start - Integer.BYTES);
         out.setInt(start + Integer.BYTES, (command.binary() ? BINARY : JSON) << TYPE_SHIFT | headerBytes);
-    }
-
-    private static JsonObject json(Command command) {
-        JsonObject header = JsonObject.of("code", command.code(), "language", "JAVA", "version", command.version())
-                .put("opaque", command.opaque())
-                .put("flag", command.flag())
-                .put("extFields", new JsonObject(new LinkedHashMap<String, Object>(command.fields())));
-        return command.remark().isEmpty() ? header : header.put("remark", command.remark());
     }
 
     private static void writeBinary(Command command, ByteBuf out) {

@@ -67,11 +67,17 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
         through.publish(group, publish);
     }
 
-    /** For a client that cannot be slowed down, and is told to try again. It uses no other way to publish. */
+    /** For a client that is told to try again. Its only other way to publish is {@link #publishPatiently}. */
     public void publishOrRefuse(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         HeldPublish publish = new HeldPublish(outcome, queue.queue(), 0, false, message);
         openBytes += publish.heldBytes();
         producers(HELD).publish(queue, "", publish);
+    }
+
+    /** For a message of such a client that must not be refused. It waits as in {@link #publish(String, HeldPublish)}. */
+    public void publishPatiently(QueueAddress queue, ByteBuffer message, Outcome outcome) {
+        producers(HELD);
+        publish(queue.group(), new HeldPublish(outcome, queue.queue(), 0, false, message));
     }
 
     public boolean isFull() {

@@ -57,6 +57,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
     private final Set<Lane> busy = new LinkedHashSet<>();
 
     private long waitingBytes;
+    private long lastThrottledMs = Long.MIN_VALUE;
     private int outageMs = MAX_OUTAGE_MS;
     private boolean sendPlanned;
     private boolean ticking;
@@ -81,7 +82,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         Lane lane = lanes.get(partition);
         if (lane == null) {
             HeapCharge heap = session.core.heap();
-            String refusal = lanes.isEmpty() ? null : heap.refusal(LANE_HEAP_BYTES);
+            String refusal = lanes.isEmpty() || patient ? null : heap.refusal(LANE_HEAP_BYTES);
             if (refusal != null) {
                 return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, refusal));
             }
@@ -96,6 +97,11 @@ public final class AppendLanes implements AdapterAppender.Listener {
         sendSoon();
         planTick();
         return append.stored.future();
+    }
+
+    /** Returns whether a rate has held an append back within the last second. */
+    public boolean isThrottled() {
+        return lastThrottledMs > nowMs() - MAX_THROTTLE_MS;
     }
 
     /** The client has left, perhaps after a timeout. It may repeat those that are not patient, so these wait less. */
@@ -209,6 +215,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
             }
             if (!appender.isReady(address, claim, count, bytes)) {
                 throttledMs = appender.hasCredit(address) ? nowMs() : throttledMs;
+                lastThrottledMs = Math.max(lastThrottledMs, throttledMs);
                 return false;
             }
             if (batch.isEmpty()) {

@@ -5,6 +5,7 @@ import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.longs.LongList;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -43,7 +44,7 @@ final class DueOrder {
 
     void add(long dueMs, long position) {
         Key key = new Key(dueMs, position);
-        long[] block = blocks.isEmpty() ? new long[0] : blocks.remove(blockOf(key));
+        long[] block = blocks.isEmpty() ? new long[0] : takeBlockOf(key);
         int at = offsetAfter(block, key);
         long[] longer = Arrays.copyOf(block, block.length + 2);
         System.arraycopy(block, at, longer, at + 2, block.length - at);
@@ -55,7 +56,7 @@ final class DueOrder {
     /** Removes a message, which must exist. */
     void remove(long dueMs, long position) {
         Key key = new Key(dueMs, position);
-        long[] block = blocks.remove(blockOf(key));
+        long[] block = takeBlockOf(key);
         int end = offsetAfter(block, key);
         long[] shorter = Arrays.copyOf(block, block.length - 2);
         System.arraycopy(block, end, shorter, end - 2, block.length - end);
@@ -87,6 +88,10 @@ final class DueOrder {
 
     void clear() {
         blocks.clear();
+    }
+
+    private long[] takeBlockOf(Key key) {
+        return Objects.requireNonNull(blocks.remove(blockOf(key)));
     }
 
     /** Returns the key of the block into which this key belongs. There must be a block. */

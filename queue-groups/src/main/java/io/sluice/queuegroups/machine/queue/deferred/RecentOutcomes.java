@@ -48,7 +48,7 @@ public final class RecentOutcomes {
         long step = ((nowMs + MAX_AGE_MS) >>> STEP_BITS) + 1;
         long head = step << OUTCOME_BITS | outcome.ordinal();
         values.putAndMoveToLast(hash, head << REQUEST_BITS | Integer.toUnsignedLong((int) requestId));
-        if (values.size() > MAX_COUNT) {
+        if (values.size() > MAX_COUNT || nextDueMs() <= nowMs) {
             values.removeFirstLong();
         }
     }
