@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Provides read-only queries about scheduled and prepared messages. Frozen queues count as missing. */
@@ -58,7 +59,7 @@ public final class DeferredQueries {
                     DeferredRuns.ownerOf(query.keyName(), query.owner()),
                     nowMs,
                     max,
-                    Set.copyOf(query.skippedQueueIds()));
+                    new TreeSet<>(query.skippedQueueIds()));
         }
         Queue queue = queues.find(query.queueId());
         QueueDeferrals waiting = queues.deferred().find(query.queueId());

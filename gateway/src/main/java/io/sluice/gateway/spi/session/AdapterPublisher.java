@@ -74,7 +74,7 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
         producers(HELD).publish(queue, "", publish);
     }
 
-    /** For a message of such a client that must not be refused. It waits as in {@link #publish(String, HeldPublish)}. */
+    /** For a message of such a client that must not be refused. It waits for credit as long as it takes. */
     public void publishPatiently(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         producers(HELD);
         publish(queue.group(), new HeldPublish(outcome, queue.queue(), 0, false, message));
