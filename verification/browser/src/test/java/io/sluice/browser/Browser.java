@@ -212,6 +212,21 @@ final class Browser implements BeforeEachCallback {
         });
     }
 
+    /** Types into a field that loses the focus before the page has reacted, while the page is drawn again. */
+    void typeAndLeave(String field, String text) {
+        driver.executeAsyncScript("""
+                const [field, text, done] = arguments;
+                const draw = async () => {
+                  dispatchEvent(new HashChangeEvent("hashchange", { oldURL: location.href, newURL: location.href }));
+                  await new Promise(requestAnimationFrame);
+                };
+                field.focus();
+                field.value = text;
+                field.dispatchEvent(new Event("input"));
+                draw().then(() => field.blur()).then(draw).then(done);
+                """, first("main [name='" + field + "']"), text);
+    }
+
     void enter() {
         driver.switchTo().activeElement().sendKeys(Keys.ENTER);
     }

@@ -283,7 +283,7 @@ class ConsoleIT {
             browser.go("connections");
             browser.click("Show the clients with an old secret");
             browser.sees("Only clients that use an old secret");
-            browser.type("find", shop.name());
+            browser.typeAndLeave("find", shop.name());
             browser.sees("orders/created");
             browser.click("Close…");
             browser.sees("are requeued at once");
