@@ -61,7 +61,7 @@ class CatchUpIT {
         publish(leader, "behind", key, 6_000, 6_100);
         cluster.local().kill(leader);
         cluster.local().start(third);
-        assertThat(cluster.leader(away, shard)).isEqualTo(away);
+        cluster.awaitLeadership(away, third, shard);
         drain(away, "behind", key, 6_100);
         cluster.local().start(leader);
         awaitCaughtUp(away, shard, leader);

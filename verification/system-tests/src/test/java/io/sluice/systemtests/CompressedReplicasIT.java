@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class CompressedReplicasIT {
             publish(cluster, leader, key, BODIES.subList(5_900, 6_000));
             cluster.local().kill(leader);
             cluster.local().start(third);
-            assertThat(cluster.leader(away, "shard-0")).isEqualTo(away);
+            cluster.awaitLeadership(away, third, "shard-0");
             damageAnInstalledBlock(cluster.node(away).data().resolve("shard-0/segments"));
 
             try (SluiceClient client = cluster.connect(away, "acme", key);
@@ -70,8 +71,13 @@ class CompressedReplicasIT {
     private static void publish(TestCluster cluster, int through, String key, List<String> bodies) throws Exception {
         try (SluiceClient client = cluster.connect(through, "acme", key);
                 Publisher publisher = client.publisher("orders")) {
-            bodies.forEach(body -> publisher.publish("created", Message.of(body), (sequence, rejection) -> {}));
+            AtomicInteger confirmedCount = new AtomicInteger();
+            bodies.forEach(body -> publisher.publish(
+                    "created",
+                    Message.of(body),
+                    (sequence, rejection) -> confirmedCount.addAndGet(rejection == null ? 1 : 0)));
             assertThat(publisher.awaitOutcomes(90_000)).isTrue();
+            assertThat(confirmedCount).hasValue(bodies.size());
         }
     }
 

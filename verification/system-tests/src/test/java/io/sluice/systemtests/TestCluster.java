@@ -1,5 +1,7 @@
 package io.sluice.systemtests;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
@@ -177,6 +179,30 @@ final class TestCluster implements AutoCloseable {
                 },
                 () -> log + " has no leader");
         return nodes.get().index(found[0]);
+    }
+
+    /**
+     * Waits until the first of the two running nodes has led for two seconds. It hands its leadership over if it
+     * reaches the other node's bus late, and that node is then restarted. The caller must check that nothing is lost.
+     */
+    void awaitLeadership(int wanted, int other, String log) throws IOException {
+        for (int restarts = 0; !keepsLeading(wanted, log); restarts++) {
+            assertThat(restarts).as("times that the other node has led %s", log).isLessThan(10);
+            local().kill(other);
+            local().start(other);
+        }
+    }
+
+    private boolean keepsLeading(int node, String log) throws IOException {
+        boolean[] leads = {leader(node, log) == node};
+        long sinceNs = System.nanoTime();
+        Eventually.holds(
+                () -> {
+                    leads[0] &= leader(node, log) == node;
+                    return !leads[0] || System.nanoTime() - sinceNs > 2_000_000_000L;
+                },
+                () -> "the leader of " + log + " is not known");
+        return leads[0];
     }
 
     /** Starts a node that has ended, or was added. */
