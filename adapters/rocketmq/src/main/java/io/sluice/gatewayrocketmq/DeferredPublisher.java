@@ -14,8 +14,23 @@ import org.jspecify.annotations.Nullable;
  * Publishes the delayed and half messages of one connection. It retries through an election. If an earlier attempt was
  * stored after all, its id refuses the next one. <em>Confined to:</em> the connection's event loop.
  */
-record DeferredPublisher(RocketLink link) {
+final class DeferredPublisher {
     private static final int RETRY_MS = 100;
+
+    private final RocketLink link;
+    private final Runnable whenThrottled;
+    private long throttledUntilMs = Long.MIN_VALUE;
+
+    /** @param whenThrottled hears of each refusal for a rate, after which the node reads the connection more slowly */
+    DeferredPublisher(RocketLink link, Runnable whenThrottled) {
+        this.link = link;
+        this.whenThrottled = whenThrottled;
+    }
+
+    /** Returns whether a rate holds a message back, or has refused one within the last second. */
+    boolean isThrottled() {
+        return link.loop.nowMs() < throttledUntilMs || link.gateway.publisher.hold() != null;
+    }
 
     /**
      * Completes when the message is stored, or fails with a {@link Refusal}.
@@ -24,14 +39,13 @@ record DeferredPublisher(RocketLink link) {
      * @param oneWay whether it waits in order for as long as a rate requires, since no client would hear of a refusal
      */
     Future<Void> publish(QueueAddress queue, ByteBuffer message, boolean oneWay) {
-        Attempts attempts = new Attempts(link, queue, message, oneWay);
+        Attempts attempts = new Attempts(queue, message, oneWay);
         attempts.next();
         return attempts.stored.future();
     }
 
-    private static final class Attempts implements AdapterPublisher.Outcome {
+    private final class Attempts implements AdapterPublisher.Outcome {
         final Promise<Void> stored = Promise.promise();
-        private final RocketLink link;
         private final QueueAddress queue;
         private final ByteBuffer message;
         private final boolean oneWay;
@@ -39,8 +53,7 @@ record DeferredPublisher(RocketLink link) {
         /** When its patience began. For a one-way message, that is at its first refusal. */
         private long sinceMs;
 
-        Attempts(RocketLink link, QueueAddress queue, ByteBuffer message, boolean oneWay) {
-            this.link = link;
+        Attempts(QueueAddress queue, ByteBuffer message, boolean oneWay) {
             this.queue = queue;
             this.message = message;
             this.oneWay = oneWay;
@@ -58,6 +71,10 @@ record DeferredPublisher(RocketLink link) {
         @Override
         public void answered(@Nullable Refusal refusal) {
             sinceMs = Math.min(sinceMs, link.loop.nowMs());
+            if (refusal != null && isHeld(refusal)) {
+                throttledUntilMs = link.loop.nowMs() + AppendLanes.MAX_THROTTLE_MS;
+                whenThrottled.run();
+            }
             if (refusal == null || refusal.code == ErrorCode.ALREADY_EXISTS) {
                 stored.complete();
             } else if (link.loop.nowMs() - sinceMs < patienceMs(refusal)
@@ -75,11 +92,15 @@ record DeferredPublisher(RocketLink link) {
         }
 
         /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
+        private boolean isHeld(Refusal refusal) {
+            return refusal.code == ErrorCode.THROTTLED && (refusal.ofRate || link.core.publishHold() != null);
+        }
+
         private int patienceMs(Refusal refusal) {
-            boolean isHeld = refusal.ofRate || link.core.publishHold() != null;
             return switch (refusal.code) {
                 case UNAVAILABLE, NOT_FOUND -> AppendLanes.MAX_OUTAGE_MS;
-                case THROTTLED -> oneWay ? AppendLanes.MAX_OUTAGE_MS : isHeld ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
+                case THROTTLED ->
+                    oneWay ? AppendLanes.MAX_OUTAGE_MS : isHeld(refusal) ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
                 default -> 0;
             };
         }

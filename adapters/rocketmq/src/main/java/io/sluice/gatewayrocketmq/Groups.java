@@ -36,7 +36,6 @@ final class Groups {
     private final RocketLink link;
     private final Topics topics;
     private final Map<String, Use> uses = new HashMap<>(2);
-    private boolean ended;
 
     /** One consumer group that the connection uses. @param filters by topic */
     private record Use(GroupChannel channel, Map<String, MessageFilter> filters, HeapCharge heap) {}
@@ -88,7 +87,7 @@ final class Groups {
 
     Future<Response> heartbeat(JsonBody body) {
         List<Future<Void>> joined = new ArrayList<>();
-        for (JsonBody consumer : ended ? List.<JsonBody>of() : body.objects("consumerDataSet")) {
+        for (JsonBody consumer : body.objects("consumerDataSet")) {
             String client = Topics.valid("client id", body.text("clientID"));
             String group = consumer.text("groupName");
             Use use = use(group);
@@ -188,9 +187,8 @@ final class Groups {
         return found;
     }
 
-    /** See {@link GroupChannel#end}. Later heartbeats are ignored. */
+    /** See {@link GroupChannel#end}. */
     void end(boolean leaves) {
-        ended = true;
         uses.values().forEach(use -> use.channel.end(leaves));
     }
 }

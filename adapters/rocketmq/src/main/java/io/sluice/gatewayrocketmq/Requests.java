@@ -52,6 +52,7 @@ final class Requests {
     private int pullCount;
     private int otherCount;
     private int storingCount;
+    private boolean groupsEnded;
 
     Requests(RocketLink link, Topics topics) {
         MessageCodec codec = MessageCodec.at(link.address());
@@ -81,7 +82,10 @@ final class Requests {
         boolean stores = isSend(head)
                 || head.code() == RequestCode.END_TRANSACTION
                 || head.code() == RequestCode.CONSUMER_SEND_MSG_BACK;
-        long bytes = REQUEST_HEAP_BYTES + (isSend(head) ? 0 : (long) PARSED_GROWTH * request.body().length);
+        if (groupsEnded && !stores && head.code() != RequestCode.RECALL_MESSAGE) {
+            return;
+        }
+        long bytes = heapBytes(request);
         Future<Response> response = Future.succeededFuture().compose(begun -> {
             admit(head, isSigned, bytes);
             return handle(request);
@@ -111,6 +115,17 @@ final class Requests {
                 waiting.complete();
             }
         });
+    }
+
+    /** A send charges its messages itself. A pull keeps its header only while it waits for its topic. */
+    private long heapBytes(Command request) {
+        if (isSend(request)) {
+            return REQUEST_HEAP_BYTES;
+        }
+        boolean keepsHeader = !isPull(request) || topics.isBeingCreated(request.text("topic", ""));
+        return REQUEST_HEAP_BYTES
+                + (long) PARSED_GROWTH * request.body().length
+                + (keepsHeader ? request.headerHeapBytes() : 0);
     }
 
     private void countOpen(Command request, int change) {
@@ -260,7 +275,14 @@ final class Requests {
         sends.clientLeft();
     }
 
+    /** See {@link Sends#pauseInput}. */
+    void publisherFull(boolean full) {
+        sends.pauseInput(full);
+    }
+
+    /** From now on, it serves only requests about messages. A late commit would rewind the next member's offset. */
     void endGroups(boolean leaves) {
+        groupsEnded = true;
         groups.end(leaves);
     }
 }

@@ -219,7 +219,7 @@ final class RocketLink extends WiredClient {
 
     @Override
     public void publisherFull(boolean full) {
-        input.pause(full);
+        Objects.requireNonNull(requests).publisherFull(full);
     }
 
     @Override

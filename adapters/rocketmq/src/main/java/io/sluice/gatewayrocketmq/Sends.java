@@ -22,7 +22,6 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.protocol.TextHeap;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -64,11 +63,8 @@ final class Sends {
         this.transactions = transactions;
         this.codec = codec;
         this.socketWait = new SocketWait(link.loop::nowMs);
-        this.lanes = new AppendLanes(link.gateway, full -> {
-            socketWait.inputWasPaused();
-            link.input.pause(full);
-        });
-        this.deferred = new DeferredPublisher(link);
+        this.lanes = new AppendLanes(link.gateway, this::pauseInput);
+        this.deferred = new DeferredPublisher(link, socketWait::inputWasPaused);
         this.bornHost = Objects.requireNonNullElse(
                 NetUtil.createByteArrayFromIpAddressString(link.wire.remoteHost()), new byte[Integer.BYTES]);
     }
@@ -78,12 +74,18 @@ final class Sends {
                 + " bytes: send less, or raise the tenant's messageBytes and gateway.maxFrameBytes");
     }
 
+    /** Stops or resumes reading, because of the messages that wait. Further sends then wait in the socket. */
+    void pauseInput(boolean paused) {
+        socketWait.inputWasPaused();
+        link.input.pause(paused);
+    }
+
     Future<Response> send(SendRequest request) {
         return Future.succeededFuture()
                 .compose(begun -> {
                     topics.requirePublish(request.topic());
                     if (socketWait.isTooLong(request.bornMs())
-                            && lanes.isThrottled()
+                            && (lanes.isThrottled() || deferred.isThrottled())
                             && !request.command().isOneWay()) {
                         throw Declined.of(ErrorCode.THROTTLED, AppendLanes.OVER_RATE);
                     }
@@ -122,7 +124,8 @@ final class Sends {
 
     private Future<Response> send(SendRequest request, List<RocketMessage> messages) {
         String name = request.topic();
-        Target target = new Target(request.partition(), request.command().isOneWay(), request.producerGroup());
+        String producerGroup = Topics.valid("producer group's name", request.producerGroup());
+        Target target = new Target(request.partition(), request.command().isOneWay(), producerGroup);
         Future<String> chosen = Topics.isRetry(name)
                 ? retryTarget(name, messages.get(0), request.maxRetries())
                 : Future.succeededFuture(name);
@@ -139,8 +142,7 @@ final class Sends {
             return wait;
         }
         long bytes = messages.stream()
-                .mapToLong(each ->
-                        each.body().length + TextHeap.sum(each.properties().values()))
+                .mapToLong(each -> each.body().length + Command.heapBytes(each.properties()))
                 .sum();
         if (!link.wire.inflow().hasRoomFor(bytes)) {
             link.input.pause(true);
@@ -221,7 +223,8 @@ final class Sends {
      * @param count how many messages a refusal concerns
      */
     private ByteBuffer storedForm(Topic topic, RocketMessage message, @Nullable Deferral deferral, int count) {
-        boolean isRetried = !message.property(MessageProperties.RETRY_TOPIC).isEmpty();
+        boolean isRetried = Topics.isForFailures(topic.name())
+                && !message.property(MessageProperties.RETRY_TOPIC).isEmpty();
         int maxBytes = link.core.maxMessageBytes()
                 - (isRetried ? 0 : RETRY_ROOM_BYTES + topic.name().length());
         Function<Message, ByteBuffer> encoder = plain ->

@@ -73,6 +73,11 @@ final class Topics {
         return topic.startsWith(RETRY_PREFIX);
     }
 
+    /** Returns whether a topic has the retries or the dead letters of a consumer group. */
+    static boolean isForFailures(String topic) {
+        return isRetry(topic) || topic.startsWith(DEAD_LETTER_PREFIX);
+    }
+
     /** Returns the name if it can be that of a topic, a group or a client. */
     static String valid(String what, String name) {
         if (name.isEmpty()
@@ -215,6 +220,10 @@ final class Topics {
         return created;
     }
 
+    boolean isBeingCreated(String name) {
+        return pending.containsKey(name);
+    }
+
     /** Completes when this client's creation of the topic has ended, since its route may have been sent earlier. */
     Future<Void> afterCreation(String name) {
         Future<Topic> created = pending.get(name);
@@ -222,7 +231,7 @@ final class Topics {
     }
 
     private static int newPartitions(String name) {
-        return isRetry(name) || name.startsWith(DEAD_LETTER_PREFIX) ? 1 : NEW_PARTITIONS;
+        return isForFailures(name) ? 1 : NEW_PARTITIONS;
     }
 
     /** Clients ask for a missing topic again and again, so a full quota is found without logging. */

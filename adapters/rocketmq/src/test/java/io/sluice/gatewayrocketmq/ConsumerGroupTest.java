@@ -3,9 +3,12 @@ package io.sluice.gatewayrocketmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.tenantmanager.api.Limits;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -144,6 +147,33 @@ class ConsumerGroupTest {
         rig.coordinator = "2";
         rig.node.passEverywhere(2_000);
         assertThat(offset(b)).isEqualTo("9");
+    }
+
+    @Test
+    void aClientThatHasLeftLongAgoNeitherCommitsNorLocks() {
+        RocketRig limited = new RocketRig(new AdapterRig(true));
+        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(2, 2));
+        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig.Client gone = limited.connect(0);
+        gone.heartbeat("gone", "TAG", "*");
+        gone.oneWay = true;
+        ByteBuf last = Unpooled.buffer();
+        for (int i = 0; i < 120; i++) {
+            last.writeBytes(gone.encode(RequestCode.SEND_MESSAGE, new byte[50_000]));
+        }
+        last.writeBytes(gone.encode(RequestCode.UPDATE_CONSUMER_OFFSET, new byte[0], "commitOffset=1"));
+        last.writeBytes(gone.encode(RequestCode.LOCK_BATCH_MQ, lockBody("gone").getBytes(UTF_8)));
+        gone.socket.sendAndClose(last);
+        limited.node.passEverywhere(35_000);
+        RocketRig.Client successor = limited.connect(2);
+        successor.heartbeat("successor", "TAG", "*");
+        assertThat(members(successor)).containsExactly("successor");
+        successor.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=50");
+        limited.node.passEverywhere(40_000);
+
+        assertThat(limited.node.stats(RocketRig.STREAM).accepted()).isEqualTo(120);
+        assertThat(offset(successor)).isEqualTo("50");
+        assertThat(locks(successor, "successor")).isTrue();
     }
 
     @Test

@@ -44,8 +44,9 @@ class ShortageTest {
                 .isEqualTo(400);
     }
 
-    @Test
-    void aBacklogOfAsynchronousSendsIsRefusedBeforeItsTimeout() {
+    @ParameterizedTest
+    @ValueSource(strings = {"properties=DELAY\u00010", "properties=DELAY\u000118", "properties=TRAN_MSG\u0001true"})
+    void aBacklogOfAsynchronousSendsIsRefusedBeforeItsTimeout(String kind) {
         RocketRig limited = new RocketRig(new AdapterRig(true));
         limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(50, 1));
         limited.node.tenants.rules(AdapterRig.ACME);
@@ -58,7 +59,8 @@ class ShortageTest {
             }
             ByteBuf five = Unpooled.buffer();
             for (int i = 0; i < 5; i++) {
-                five.writeBytes(sender.encode(RequestCode.SEND_MESSAGE, new byte[50_000], "bornTimestamp=" + bornMs));
+                five.writeBytes(
+                        sender.encode(RequestCode.SEND_MESSAGE, new byte[50_000], kind, "bornTimestamp=" + bornMs));
             }
             sender.socket.send(five);
         }
@@ -137,6 +139,15 @@ class ShortageTest {
         assertThat(ordered.await(1).getCode()).isZero();
     }
 
+    @Test
+    void aMessageThatLooksRetriedMustFitAnOrdinaryTopic() {
+        rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 5_000);
+
+        assertThat(client.send("x".repeat(20_000), "properties=RETRY_TOPIC\u0001t")
+                        .getRemark())
+                .contains("messageBytes");
+    }
+
     private int sendBack(int delayLevel) {
         return client.ask(
                         RequestCode.CONSUMER_SEND_MSG_BACK,
@@ -162,5 +173,30 @@ class ShortageTest {
 
         assertThat(List.of(client.await(pull).getCode(), client.await(search).getCode()))
                 .containsExactly(19, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {RequestCode.PULL_MESSAGE, RequestCode.GET_MAX_OFFSET})
+    void theHeaderOfARequestIsChargedWhileItWaitsForItsTopic(int code) {
+        rig.node.admin.queueFaults.add(Promise.<Verdict>promise().future());
+        client.ask(RequestCode.GET_ROUTEINFO_BY_TOPIC, "", "topic=new");
+        long before = rig.node.tenants.heap.heldBytes(AdapterRig.ACME);
+        client.begin(code, "", "topic=new", "padding=" + "x".repeat(200_000));
+
+        assertThat(rig.node.tenants.heap.heldBytes(AdapterRig.ACME) - before).isGreaterThan(200_000);
+    }
+
+    @Test
+    void eachPropertyOfASendIsChargedWhileItWaitsForItsTopic() {
+        client.send("logs in with a small header");
+        rig.node.admin.queueFaults.add(Promise.<Verdict>promise().future());
+        String properties =
+                IntStream.range(0, 3_000).mapToObj(i -> i + "\u0001v").collect(Collectors.joining("\u0002"));
+        client.begin(RequestCode.SEND_MESSAGE, "m", "topic=new", "properties=" + properties);
+
+        assertThat(client.socket.receivedBytes()).isGreaterThan(300_000);
+        assertThat(client.send("m", "topic=new", "producerGroup=" + "p".repeat(200_000))
+                        .getRemark())
+                .contains("producer group");
     }
 }

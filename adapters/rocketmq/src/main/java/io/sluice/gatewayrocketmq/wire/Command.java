@@ -1,5 +1,6 @@
 package io.sluice.gatewayrocketmq.wire;
 
+import io.sluice.protocol.TextHeap;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 
@@ -24,6 +25,20 @@ public record Command(
 
     /** For all requests but sends. A parsed body takes many times its size. */
     private static final int MAX_JSON_BYTES = 512 << 10;
+
+    /** The heap of an entry of a map and of its two strings, without their characters. */
+    private static final int ENTRY_HEAP_BYTES = 128;
+
+    /** Returns the heap that the fields of a header, or the properties of a message, take. */
+    public static long heapBytes(Map<String, String> entries) {
+        return (long) ENTRY_HEAP_BYTES * entries.size()
+                + TextHeap.sum(entries.keySet())
+                + TextHeap.sum(entries.values());
+    }
+
+    public long headerHeapBytes() {
+        return TextHeap.bytes(remark) + heapBytes(fields);
+    }
 
     public boolean isResponse() {
         return (flag & RESPONSE) != 0;
