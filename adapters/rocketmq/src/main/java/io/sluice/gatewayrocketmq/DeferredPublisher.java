@@ -1,5 +1,6 @@
 package io.sluice.gatewayrocketmq;
 
+import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gateway.spi.session.AppendLanes;
@@ -29,7 +30,11 @@ final class DeferredPublisher {
 
     /** Returns whether a rate holds a message back, or has refused one within the last second. */
     boolean isThrottled() {
-        return link.loop.nowMs() < throttledUntilMs || link.gateway.publisher.hold() != null;
+        return link.loop.nowMs() < throttledUntilMs || isRate(link.gateway.publisher.hold());
+    }
+
+    private static boolean isRate(@Nullable Hold hold) {
+        return hold != null && hold.isRate();
     }
 
     /**
@@ -71,7 +76,9 @@ final class DeferredPublisher {
         @Override
         public void answered(@Nullable Refusal refusal) {
             sinceMs = Math.min(sinceMs, link.loop.nowMs());
-            if (refusal != null && isHeld(refusal)) {
+            if (refusal != null
+                    && refusal.code == ErrorCode.THROTTLED
+                    && (refusal.ofRate || isRate(link.core.publishHold()))) {
                 throttledUntilMs = link.loop.nowMs() + AppendLanes.MAX_THROTTLE_MS;
                 whenThrottled.run();
             }
@@ -92,15 +99,11 @@ final class DeferredPublisher {
         }
 
         /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
-        private boolean isHeld(Refusal refusal) {
-            return refusal.code == ErrorCode.THROTTLED && (refusal.ofRate || link.core.publishHold() != null);
-        }
-
         private int patienceMs(Refusal refusal) {
+            boolean isHeld = refusal.ofRate || link.core.publishHold() != null;
             return switch (refusal.code) {
                 case UNAVAILABLE, NOT_FOUND -> AppendLanes.MAX_OUTAGE_MS;
-                case THROTTLED ->
-                    oneWay ? AppendLanes.MAX_OUTAGE_MS : isHeld(refusal) ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
+                case THROTTLED -> oneWay ? AppendLanes.MAX_OUTAGE_MS : isHeld ? 0 : 2 * AppendLanes.MAX_THROTTLE_MS;
                 default -> 0;
             };
         }

@@ -86,10 +86,10 @@ final class Requests {
             return;
         }
         long bytes = heapBytes(request);
-        Future<Response> response = Future.succeededFuture().compose(begun -> {
+        Future<Response> response = Future.succeededFuture().compose(OneShot.of(begun -> {
             admit(head, isSigned, bytes);
             return handle(request);
-        });
+        }));
         if (response.isComplete()) {
             respond(head, response);
             return;
@@ -163,7 +163,7 @@ final class Requests {
             case RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE ->
                 sends.send(new SendRequest(request));
             case RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE ->
-                topics.afterCreation(request.text("topic")).compose(done -> pulls.pull(request));
+                topics.afterCreation(request.text("topic")).compose(OneShot.of(done -> pulls.pull(request)));
             case RequestCode.UPDATE_CONSUMER_OFFSET -> offsets.update(request);
             case RequestCode.CONSUMER_SEND_MSG_BACK -> sendBacks.sendBack(request);
             case RequestCode.END_TRANSACTION -> transactions.end(request);

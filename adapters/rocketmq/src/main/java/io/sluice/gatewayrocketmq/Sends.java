@@ -97,7 +97,7 @@ final class Sends {
                 })
                 .map(body -> messages(request, body))
                 .onFailure(cause -> link.core.countRejected(rejectionOf(cause), 1))
-                .compose(messages -> send(request, messages));
+                .compose(OneShot.of(messages -> send(request, messages)));
     }
 
     private static ErrorCode rejectionOf(Throwable cause) {
@@ -130,7 +130,8 @@ final class Sends {
                 ? retryTarget(name, messages.get(0), request.maxRetries())
                 : Future.succeededFuture(name);
         return holding(messages, chosen.compose(topics::getOrCreate))
-                .compose(topic -> store(topic, target, messages, !topic.name().equals(name)));
+                .compose(OneShot.of(
+                        topic -> store(topic, target, messages, !topic.name().equals(name))));
     }
 
     /** @param partition negative for any */

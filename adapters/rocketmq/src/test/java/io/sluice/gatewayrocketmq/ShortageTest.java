@@ -20,6 +20,7 @@ import org.apache.rocketmq.common.compression.CompressorFactory;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that no client repeats, while the tenant lacks rate or memory, or the node is slow. */
@@ -198,5 +199,63 @@ class ShortageTest {
         assertThat(client.send("m", "topic=new", "producerGroup=" + "p".repeat(200_000))
                         .getRemark())
                 .contains("producer group");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        RequestCode.PULL_MESSAGE + ", sysFlag=2",
+        RequestCode.PULL_MESSAGE + ", sysFlag=6",
+        RequestCode.SEND_MESSAGE + ", sysFlag=0",
+        RequestCode.SEND_MESSAGE + ", properties=DELAY\u000118"
+    })
+    void anOpenPullOrSendDoesNotKeepItsHeader(int code, String field) {
+        client.send("opens the producer");
+        if (code == RequestCode.SEND_MESSAGE) {
+            rig.node.shards.hold();
+        }
+        String padding = "padding=" + "x".repeat(200_000);
+        long before = liveBytes();
+        int last = 0;
+        for (int i = 0; i < 100; i++) {
+            last = client.begin(code, "m", field, padding, "queueOffset=1", "suspendTimeoutMillis=15000");
+        }
+
+        assertThat(liveBytes() - before).isLessThan(5_000_000);
+        assertThat(client.response(last)).isNull();
+        assertThat(client.socket.isReadByNode()).isTrue();
+    }
+
+    /** The serial collector removes old garbage only at every fourth run. */
+    private static long liveBytes() {
+        return IntStream.range(0, 4)
+                .mapToLong(run -> {
+                    System.gc();
+                    return Runtime.getRuntime().totalMemory()
+                            - Runtime.getRuntime().freeMemory();
+                })
+                .min()
+                .orElseThrow();
+    }
+
+    @Test
+    void sendsThatWaitedForTheirShardAreNotRefusedForARate() {
+        client.send("opens the producer");
+        client.send("opens the producer of delayed messages", "properties=DELAY\u000118");
+        String born = "bornTimestamp=" + Math.max(1, rig.node.time.nowNs() / 1_000_000);
+        rig.node.shards.hold();
+        ByteBuf backlog = Unpooled.buffer();
+        for (int i = 0; i < 100; i++) {
+            backlog.writeBytes(client.encode(
+                    RequestCode.SEND_MESSAGE,
+                    new byte[50_000],
+                    born,
+                    "properties=DELAY\u0001" + (i % 10 == 9 ? 18 : 0)));
+        }
+        client.socket.send(backlog);
+        rig.node.passEverywhere(1_500);
+        rig.node.release();
+
+        assertThat(IntStream.rangeClosed(3, 102).map(id -> client.await(id).getCode()))
+                .containsOnly(0);
     }
 }

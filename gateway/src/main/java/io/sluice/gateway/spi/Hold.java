@@ -17,6 +17,11 @@ public record Hold(String limit, String scope) {
         return new Hold(limit, "tenant");
     }
 
+    /** Returns whether the cause is a limit that can be raised, and neither the node's memory nor its fairness. */
+    public boolean isRate() {
+        return limit.contains(".");
+    }
+
     public boolean concernsDeliveries() {
         return limit.startsWith("deliver");
     }
@@ -34,7 +39,7 @@ public record Hold(String limit, String scope) {
     public void report(LoopServices services, ClientConnection client, LinkTraits traits, String what) {
         Principal who = client.principal();
         if (who != null) {
-            String remedy = limit.contains(".") ? "raise that limit" : "publish less at once";
+            String remedy = isRate() ? "raise that limit" : "publish less at once";
             services.reportTimeout(
                     who.tenant(),
                     traits.protocol() + " client of key " + who.keyName(),
