@@ -151,9 +151,7 @@ class ConsumerGroupTest {
 
     @Test
     void aClientThatHasLeftLongAgoNeitherCommitsNorLocks() {
-        RocketRig limited = new RocketRig(new AdapterRig(true));
-        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(2, 2));
-        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig limited = RocketRig.withPublishRate(new Limits.Rate(2, 2));
         RocketRig.Client gone = limited.connect(0);
         gone.heartbeat("gone", "TAG", "*");
         gone.oneWay = true;

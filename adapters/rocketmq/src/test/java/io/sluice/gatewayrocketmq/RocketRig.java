@@ -12,6 +12,7 @@ import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gatewayrocketmq.spi.RocketCluster;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.metrics.Event;
+import io.sluice.tenantmanager.api.Limits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -67,6 +68,13 @@ final class RocketRig {
                             () -> AdapterRig.NOW_MS)
                     .open(node.loop));
         }
+    }
+
+    static RocketRig withPublishRate(Limits.Rate rate) {
+        RocketRig rig = new RocketRig(new AdapterRig(true));
+        rig.node.tenants.limitPublish(AdapterRig.ACME, rate);
+        rig.node.tenants.rules(AdapterRig.ACME);
+        return rig;
     }
 
     private final class Cluster implements RocketCluster {

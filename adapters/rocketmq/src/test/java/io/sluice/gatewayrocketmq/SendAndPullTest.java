@@ -72,9 +72,7 @@ class SendAndPullTest {
 
     @Test
     void aSendWaitsASecondForTheRateButAOneWaySendOutlastsItsClient() {
-        RocketRig limited = new RocketRig(new AdapterRig(true));
-        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(2, 2));
-        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig limited = RocketRig.withPublishRate(new Limits.Rate(2, 2));
         RocketRig.Client sender = limited.connect(0);
         sender.oneWay = true;
         IntStream.range(0, 12).forEach(i -> sender.begin(RequestCode.SEND_MESSAGE, "m" + i));

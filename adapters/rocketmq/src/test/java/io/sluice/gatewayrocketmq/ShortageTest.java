@@ -31,9 +31,7 @@ class ShortageTest {
     @ParameterizedTest
     @ValueSource(strings = {"properties=DELAY\u00010", "properties=DELAY\u000118"})
     void oneWaySendsWaitForTheRateForMinutesAfterTheirClientHasLeft(String delay) {
-        RocketRig limited = new RocketRig(new AdapterRig(true));
-        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(2, 2));
-        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig limited = RocketRig.withPublishRate(new Limits.Rate(2, 2));
         RocketRig.Client sender = limited.connect(0);
         sender.oneWay = true;
         IntStream.range(0, 400).forEach(i -> sender.begin(RequestCode.SEND_MESSAGE, "m", delay));
@@ -48,9 +46,7 @@ class ShortageTest {
     @ParameterizedTest
     @ValueSource(strings = {"properties=DELAY\u00010", "properties=DELAY\u000118", "properties=TRAN_MSG\u0001true"})
     void aBacklogOfAsynchronousSendsIsRefusedBeforeItsTimeout(String kind) {
-        RocketRig limited = new RocketRig(new AdapterRig(true));
-        limited.node.tenants.limitPublish(AdapterRig.ACME, new Limits.Rate(50, 1));
-        limited.node.tenants.rules(AdapterRig.ACME);
+        RocketRig limited = RocketRig.withPublishRate(new Limits.Rate(50, 1));
         RocketRig.Client sender = limited.connect(0);
         long startMs = limited.node.time.nowNs() / 1_000_000;
         // The client makes five sends in 25 ms, which is four times the rate.
