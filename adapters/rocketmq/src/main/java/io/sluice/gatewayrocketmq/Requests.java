@@ -280,7 +280,10 @@ final class Requests {
         sends.pauseInput(full);
     }
 
-    /** From now on, it serves only requests about messages. A late commit would rewind the next member's offset. */
+    /**
+     * Ends the client's memberships. Later requests are dropped unless they store or decide a message, since a late
+     * commit of an offset would rewind the next member.
+     */
     void endGroups(boolean leaves) {
         groupsEnded = true;
         groups.end(leaves);

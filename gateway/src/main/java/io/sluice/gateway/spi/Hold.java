@@ -17,7 +17,7 @@ public record Hold(String limit, String scope) {
         return new Hold(limit, "tenant");
     }
 
-    /** Returns whether the cause is a limit that can be raised, and neither the node's memory nor its fairness. */
+    /** Returns whether the cause is a rate limit. Only the names of rate limits contain a dot. */
     public boolean isRate() {
         return limit.contains(".");
     }
