@@ -17,6 +17,7 @@
 
   <modules>
     <module>bom</module>
+    <module>verification/support</module>
     <module>config</module>
     <module>metrics</module>
     <module>protocol</module>
@@ -326,6 +327,12 @@
       </dependency>
 
       <!-- Our modules -->
+      <dependency>
+        <groupId>io.sluice</groupId>
+        <artifactId>sluice-test-support</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
+      </dependency>
       <dependency>
         <groupId>io.sluice</groupId>
         <artifactId>sluice-config</artifactId>
@@ -1394,6 +1401,9 @@
                   <excludes>
                     <exclude>io.sluice</exclude>
                   </excludes>
+                  <includes combine.children="append">
+                    <include>io.sluice:sluice-test-support:*:jar:test</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>

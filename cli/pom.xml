@@ -90,6 +90,10 @@
       <artifactId>signin</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

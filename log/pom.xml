@@ -61,6 +61,10 @@
       <artifactId>sluice-local</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -22,5 +22,9 @@
       <artifactId>artemis-selector</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-test-support</artifactId>
+    </dependency>
   </dependencies>
 </project>

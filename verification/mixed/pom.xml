@@ -50,6 +50,10 @@
       <artifactId>protonj2-client</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -138,6 +138,10 @@
       <artifactId>nimbus-jose-jwt</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

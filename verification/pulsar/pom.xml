@@ -30,6 +30,10 @@
       <artifactId>pulsar-client</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
