@@ -17,6 +17,8 @@ import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.RepliesOpened;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.Unsubscribe;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
@@ -24,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,9 +65,7 @@ class HeldIT {
     private void assertOutlastsAHold(CompletableFuture<?> wait) {
         for (int i = 0; i < 120; i++) {
             server.lastPeer().send(new Held(LIMIT, "tenant"));
-            while (!patience.isHeld()) {
-                Thread.onSpinWait();
-            }
+            Eventually.holds("the hold", patience::isHeld);
             nowMs.addAndGet(Held.VALID_MS);
         }
         assertThatThrownBy(() -> wait.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
@@ -117,7 +116,7 @@ class HeldIT {
         CompletableFuture<Void> flood = inThread(() -> {
             while (!publisher.hasEnded()) {
                 publisher.publish("created", Message.of("late"), (sequence, rejection) -> {});
-                LockSupport.parkNanos(5_000_000);
+                Sleep.ms(5, "the pace of the load");
             }
         });
         try {

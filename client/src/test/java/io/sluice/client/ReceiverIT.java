@@ -16,6 +16,7 @@ import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Received.Item;
 import io.sluice.protocol.frame.SettleReceipts;
 import io.sluice.protocol.frame.SettleReceipts.Action;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.ByteBuffer;
@@ -136,7 +137,7 @@ class ReceiverIT {
         answer(firstId);
         answer(secondId, item(Message.of("a")));
 
-        Thread.sleep(200);
+        Sleep.ms(200, "no further request may come");
         assertThat(server.received).noneMatch(Receive.class::isInstance);
         assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
     }
@@ -151,7 +152,7 @@ class ReceiverIT {
         CompletableFuture<List<ReceivedMessage>> impatient =
                 receiver.withLeaseMs(2_000).receiveAsync(1, 0);
         int impatientId = server.await(Receive.class).requestId();
-        Thread.sleep(asked.leaseMs());
+        Sleep.ms(asked.leaseMs(), "the lease expires");
 
         answer(impatientId, item(Message.of("late")));
         assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);

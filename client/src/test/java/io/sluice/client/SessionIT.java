@@ -84,9 +84,10 @@ class SessionIT {
     }
 
     private void awaitState(ClientState wanted) throws InterruptedException {
-        while (await(ClientState.class) != wanted) {
-            Thread.onSpinWait();
-        }
+        ClientState state;
+        do {
+            state = await(ClientState.class);
+        } while (state != wanted);
     }
 
     @Test

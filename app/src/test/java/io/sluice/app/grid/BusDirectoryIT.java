@@ -8,6 +8,7 @@ import io.sluice.config.ConfigLoader;
 import io.sluice.config.Resources;
 import io.sluice.config.SluiceConfig;
 import io.sluice.local.FreePorts;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
@@ -115,14 +116,8 @@ final class BusDirectoryIT {
         answer(1, "shard.0@n2");
         assertThat(ask(0, "shard.0@n2")).isEqualTo("n2");
         get(nodes.remove(1).close());
-        for (int i = 0; i < 100; i++) {
-            try {
-                get(nodes.get(0).eventBus().sender("shard.0@n2").write("anyone?"));
-            } catch (ExecutionException refused) {
-                return;
-            }
-            Thread.sleep(50);
-        }
-        throw new AssertionError("writes to a node that is gone succeed");
+        Eventually.passes(() -> assertThatThrownBy(
+                        () -> get(nodes.get(0).eventBus().sender("shard.0@n2").write("anyone?")))
+                .isInstanceOf(ExecutionException.class));
     }
 }

@@ -14,13 +14,14 @@ import io.sluice.tenantmanager.spi.ClusterBuckets.Balance;
 import io.sluice.tenantmanager.spi.ClusterBuckets.ClusterBucket;
 import io.sluice.tenantmanager.spi.TokenSource;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,10 +105,7 @@ class GridBucketsIT {
         assertThat(await(bucket(0, rate).settle(0, 0)).left()).isBetween(100L, 130L);
         GridBuckets left = new GridBuckets(members.get(0), () -> 3, System::currentTimeMillis);
         // The others notice in their own time.
-        for (int i = 0; i < 300 && left.liveNodes() > 2; i++) {
-            Thread.sleep(100);
-        }
-        assertThat(left.liveNodes()).isEqualTo(2);
+        Eventually.passes(() -> assertThat(left.liveNodes()).isEqualTo(2));
     }
 
     /**
@@ -187,7 +185,7 @@ class GridBucketsIT {
                         let += 20;
                     }
                 }
-                LockSupport.parkNanos(200_000);
+                Sleep.ns(200_000, "the pace of the load");
             }
             double seconds = (System.nanoTime() - startNs) / 1e9;
             return new Run(let, seconds, meters.scrape().contains("sluice_limits_grid_failures_total 0.0\n"));

@@ -14,6 +14,8 @@ import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import io.sluice.local.FreePorts;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.api.ClusterMap;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -28,10 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -88,14 +87,6 @@ final class GridTlsIT {
         return start(index, ours.issue("n" + (index + 1)), 0);
     }
 
-    private static void eventually(String what, Callable<Boolean> condition) throws Exception {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(endNs);
-            LockSupport.parkNanos(50_000_000);
-        }
-    }
-
     private boolean logged(String words) {
         return log.stream().anyMatch(line -> line.contains(words));
     }
@@ -135,7 +126,7 @@ final class GridTlsIT {
 
     /** Repeats the call, since the log has one line a second. */
     private void assertRefused(SSLContext caller, String cause) throws Exception {
-        eventually(cause + " in " + log, () -> {
+        Eventually.holds(cause + " in " + log, () -> {
             for (int port : ports.subList(0, 2)) {
                 try (Socket socket = dial(caller, port)) {
                     assertThat(isGreeted(socket)).isFalse();
@@ -216,7 +207,7 @@ final class GridTlsIT {
         assertThat(logged("closing the connections with node n2: its certificate is revoked"))
                 .isTrue();
         assertRefused(thief, "is revoked");
-        eventually(
+        Eventually.holds(
                 "the revocation is stored",
                 () -> PeerTrustFile.read(folder.resolve("n1")).revoked().size() == 1);
     }
@@ -227,9 +218,9 @@ final class GridTlsIT {
         expiring.grid();
         SecuredMember second = start(1);
         second.grid();
-        eventually("the expiry", () -> logged("its certificate has expired"));
+        Eventually.holds("the expiry", () -> logged("its certificate has expired"));
         SecuredMember third = start(2);
-        eventually("a grid of the others", () -> third.gridSize() == 2 && second.gridSize() == 2);
+        Eventually.holds("a grid of the others", () -> third.gridSize() == 2 && second.gridSize() == 2);
         assertCallsPass(List.of(second.grid(), third.grid()));
     }
 
@@ -240,10 +231,10 @@ final class GridTlsIT {
         assertThat(refused.gridSize()).isEqualTo(1);
         SecuredMember first = start(0);
         SecuredMember second = start(1);
-        eventually("two members", () -> first.gridSize() == 2 && second.gridSize() == 2);
+        Eventually.holds("two members", () -> first.gridSize() == 2 && second.gridSize() == 2);
 
         TestCertificates.replace(files, ours.issue("n3"));
-        eventually("three members", () -> first.gridSize() == 3 && refused.gridSize() == 3);
+        Eventually.holds("three members", () -> first.gridSize() == 3 && refused.gridSize() == 3);
         assertCallsPass(List.of(first.grid(), second.grid(), refused.grid()));
     }
 
@@ -268,7 +259,7 @@ final class GridTlsIT {
         HazelcastInstance released = Hazelcast.newHazelcastInstance(
                 Grid.hazelcast(SecuredMember.config(2, ports).cluster()));
         opened.add(released.getLifecycleService()::terminate);
-        eventually("one grid", () -> first.gridSize() == 3 && second.gridSize() == 3);
+        Eventually.holds("one grid", () -> first.gridSize() == 3 && second.gridSize() == 3);
         assertCallsPass(List.of(first.grid(), second.grid(), released));
         assertThat(PeerTrustFile.read(folder.resolve("n1")).plainGrid()).isTrue();
         Object identity = second.grid().getCluster().getLocalMember().getUuid();
@@ -278,12 +269,13 @@ final class GridTlsIT {
                 .started("n1", TLS_VERSION, List.of())
                 .started("n2", TLS_VERSION, List.of());
         first.map = raised;
-        eventually("the switch", () -> !PeerTrustFile.read(folder.resolve("n1")).plainGrid());
+        Eventually.holds(
+                "the switch", () -> !PeerTrustFile.read(folder.resolve("n1")).plainGrid());
         try (Socket late = dial(null, ports.get(1))) {
             assertThat(isGreeted(late)).as("a node that has not switched yet").isTrue();
         }
         second.map = raised;
-        eventually("the member without TLS is gone", () -> first.gridSize() == 2 && second.gridSize() == 2);
+        Eventually.holds("the member without TLS is gone", () -> first.gridSize() == 2 && second.gridSize() == 2);
         assertThat(second.grid().getCluster().getLocalMember().getUuid()).isEqualTo(identity);
         assertThat(PeerTrustFile.read(folder.resolve("n1")).plainGrid()).isFalse();
         assertCallsPass(List.of(first.grid(), second.grid()));
@@ -293,7 +285,7 @@ final class GridTlsIT {
     void renewalsCloseAllConnectionsAndLoseNoMember() throws Exception {
         List<SecuredMember> members = List.of(start(0), start(1), start(2));
         for (SecuredMember member : members) {
-            eventually("one grid", () -> member.gridSize() == 3);
+            Eventually.holds("one grid", () -> member.gridSize() == 3);
         }
         Object before = List.copyOf(members.get(0).grid().getCluster().getMembers());
         for (int round = 0; round < 4; round++) {
@@ -302,7 +294,7 @@ final class GridTlsIT {
                 ours.issue("n" + (i + 1));
                 members.get(i).watch.reload();
             }
-            eventually("a reconnect", () -> logged("again, with the new cluster.tls.cert"));
+            Eventually.holds("a reconnect", () -> logged("again, with the new cluster.tls.cert"));
         }
         String kept = members.get(0).watch.status().fingerprint();
         Files.writeString(folder.resolve("ours/n1.key"), "half a file");
@@ -311,8 +303,7 @@ final class GridTlsIT {
         assertThat(logged("holds no PKCS#8 private key")).isTrue();
 
         // Each member has closed the connections to one peer, and may still close those to the other.
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
-        eventually("the last reconnect", () -> System.nanoTime() > endNs);
+        Sleep.ms(4_000, "the last reconnect has no signal");
         assertCallsPass(List.of(
                 members.get(0).grid(), members.get(1).grid(), members.get(2).grid()));
         assertThat(List.copyOf(members.get(0).grid().getCluster().getMembers())).isEqualTo(before);

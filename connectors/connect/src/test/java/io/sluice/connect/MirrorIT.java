@@ -10,6 +10,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Sleep;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -124,8 +125,7 @@ final class MirrorIT extends MirrorLossCases {
                             "stream_lag_messages{connector=\"m\",stream=\"shop/audit-1\"} 0"));
             long commits = second.queue("positions").path("in").asLong();
             assertThat(mirror.statuses().get(0).warningCount()).isZero();
-            // Three checks of both ends.
-            Thread.sleep(300);
+            Sleep.ms(300, "the mirror checks both ends three times");
             assertThat(second.queue("positions").path("in").asLong())
                     .isPositive()
                     .isEqualTo(commits);

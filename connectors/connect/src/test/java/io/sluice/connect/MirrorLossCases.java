@@ -9,6 +9,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.connect.run.ConnectorStatus;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Sleep;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,7 +178,7 @@ abstract class MirrorLossCases {
             FutureTask<Object> producer = new FutureTask<>(() -> {
                 while (!done.get()) {
                     var unused = publisher.publish("orders", Message.of("m"));
-                    Thread.sleep(2);
+                    Sleep.ms(2, "the pace of the load");
                 }
                 return publisher.publish("orders", Message.of("m")).join();
             });

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Sleep;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -248,7 +249,7 @@ final class RealDatabasesIT {
             load.start();
             for (String fault : faults) {
                 load.awaitProgress();
-                Thread.sleep(random.nextInt(300));
+                Sleep.ms(random.nextInt(300), "the fault strikes at a random moment");
                 LoggerFactory.getLogger(getClass()).info("fault: {}", fault);
                 inject(fault, List.copyOf(instances), another, load);
             }

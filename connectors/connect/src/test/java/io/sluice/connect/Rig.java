@@ -10,6 +10,7 @@ import io.sluice.client.Transaction;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -24,7 +25,6 @@ import java.util.Queue;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -104,22 +104,12 @@ record Rig(Tenant tenant, SluiceClient client) {
         return found;
     }
 
-    static void awaitStatus(ConnectorSet connectors, String text) throws Exception {
+    static void awaitStatus(ConnectorSet connectors, String text) {
         eventually(() -> assertThat(connectors.statuses().toString()).contains(text));
     }
 
-    static void eventually(Callable<?> assertion) throws Exception {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("sluice.test.waitSeconds", 180));
-        for (long pauseMs = 20; ; pauseMs = Math.min(500, pauseMs + 20)) {
-            try {
-                assertion.call();
-                return;
-            } catch (AssertionError | SQLException e) {
-                if (System.nanoTime() - endNs > 0) {
-                    throw e;
-                }
-            }
-            Thread.sleep(pauseMs);
-        }
+    /** A table may not exist yet, or its database may be restarting. */
+    static void eventually(Callable<?> assertion) {
+        Eventually.despite(failure -> failure instanceof AssertionError || failure instanceof SQLException, assertion);
     }
 }

@@ -5,6 +5,7 @@ import static io.sluice.connect.Rig.eventually;
 import static io.sluice.connect.Rig.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.testsupport.Sleep;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -12,8 +13,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * An application on two databases. Its items go from PostgreSQL to MariaDB by capture, and its events the other way by
@@ -67,7 +66,7 @@ final class TwoWayLoad implements AutoCloseable {
         }
     }
 
-    /** Repeats a transaction, with a rising number for #. Its pause makes writers commit out of the order of ids. */
+    /** Repeats a transaction, with a rising number for #. */
     private void write(String jdbc, String... statements) {
         Thread writer = new Thread(() -> {
             Random random = new Random();
@@ -81,11 +80,11 @@ final class TwoWayLoad implements AutoCloseable {
                         for (String each : statements) {
                             statement.execute(each.replace("#", String.valueOf(number)));
                         }
-                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(60)));
+                        Sleep.ms(random.nextInt(60), "writers commit out of the order of ids");
                         connection.commit();
                     }
                 } catch (SQLException away) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+                    Sleep.ms(200, "the database restarts");
                 }
             }
         });

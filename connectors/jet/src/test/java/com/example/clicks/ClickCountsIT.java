@@ -18,6 +18,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,10 +68,10 @@ final class ClickCountsIT {
         HazelcastInstance survivor = member();
         assertThat(survivor.getCluster().getMembers()).hasSize(2);
         ClickCounts.submit(survivor, SluiceJet.of(tenant.url()));
-        while (depth(nodes, tenant, "counts") == 0
-                || !master.getPartitionService().isClusterSafe()) {
-            Thread.sleep(50);
-        }
+        Eventually.holds(
+                "the first counts, and their backups",
+                () -> depth(nodes, tenant, "counts") > 0
+                        && master.getPartitionService().isClusterSafe());
 
         master.getLifecycleService().terminate();
         tenant.createQueue("web/counts", "{\"maxMessages\": 0}");
@@ -106,9 +107,7 @@ final class ClickCountsIT {
                                 .setSnapshotIntervalMillis(200));
 
         assertThat(take(client, 1)).containsExactly("home clicked");
-        while (depth(nodes, tenant, "clicks") > 0) {
-            Thread.sleep(50);
-        }
+        Eventually.passes(() -> assertThat(depth(nodes, tenant, "clicks")).isZero());
         job.cancel();
     }
 
@@ -141,13 +140,11 @@ final class ClickCountsIT {
     }
 
     /** Ready and unacked messages. */
-    private static long depth(LocalCluster nodes, Tenant tenant, String queue) throws IOException {
-        while (true) {
+    private static long depth(LocalCluster nodes, Tenant tenant, String queue) {
+        return Eventually.gets(() -> {
             JsonObject figures = new JsonObject(
                     nodes.node(0).admin("GET", "/v1/tenants/" + tenant.name() + "/groups/web/queues/" + queue, ""));
-            if (figures.getValue("depth") != null) {
-                return figures.getLong("depth") + figures.getLong("unacked");
-            }
-        }
+            return figures.getValue("depth") == null ? null : figures.getLong("depth") + figures.getLong("unacked");
+        });
     }
 }

@@ -14,6 +14,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
@@ -151,11 +152,13 @@ final class ReleasedSnapshotIT {
         client.transaction().publish(queue, message).commit().join();
     }
 
-    private SluiceRecord read() throws InterruptedException {
-        while (outbox.queue(0).isEmpty()) {
-            source.complete();
-            Thread.sleep(10);
-        }
+    private SluiceRecord read() {
+        Eventually.holds("a record", () -> {
+            if (outbox.queue(0).isEmpty()) {
+                source.complete();
+            }
+            return !outbox.queue(0).isEmpty();
+        });
         return outbox.<SluiceRecord>queue(0).remove();
     }
 }

@@ -14,6 +14,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,12 +168,12 @@ final class RestoredStagesIT {
         return outbox.snapshotQueue().remove();
     }
 
-    private List<SluiceRecord> read(ReadingProcessor source, int count) throws InterruptedException {
+    private List<SluiceRecord> read(ReadingProcessor source, int count) {
         outbox.queue(0).clear();
-        while (outbox.queue(0).size() < count) {
+        Eventually.holds(count + " records", () -> {
             source.complete();
-            Thread.sleep(10);
-        }
+            return outbox.queue(0).size() >= count;
+        });
         return List.copyOf(outbox.<SluiceRecord>queue(0));
     }
 }

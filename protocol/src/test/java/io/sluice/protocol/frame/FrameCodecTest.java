@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueBounds;
 import io.sluice.protocol.frame.FrameType.Sender;
+import io.sluice.testsupport.Eventually;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
@@ -255,11 +256,10 @@ class FrameCodecTest {
     void decoderKeepsNothingOfAFrameThatItHandedOut() throws Exception {
         FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, 1_000);
         WeakReference<ByteBuf> read = decodeOne(decoder);
-        for (int i = 0; i < 50 && read.get() != null; i++) {
+        Eventually.holds("the collection of the buffer", () -> {
             System.gc();
-            Thread.sleep(10);
-        }
-        assertThat(read.get()).isNull();
+            return read.refersTo(null);
+        });
         assertThat(decoder.pendingBytes()).isZero();
     }
 

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.machine.entry.EntryMessages;
 import io.sluice.queuegroups.shard.dispatch.Examination;
 import io.sluice.queuegroups.shard.xml.XmlMatcher;
+import io.sluice.testsupport.Eventually;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,9 +67,7 @@ class XpathMemoryTest {
         try (var other = new HeapReservation(heap, 99, HeapReservation.Kind.XPATH, "other")) {
             assertThat(other.borrow()).isTrue();
             reader.start();
-            while (reader.isAlive() && reader.getState() != Thread.State.WAITING) {
-                Thread.sleep(1);
-            }
+            Eventually.holds(() -> !reader.isAlive() || reader.getState() == Thread.State.WAITING);
             assertThat(heldAtParse).isEmpty();
         }
         reader.join();

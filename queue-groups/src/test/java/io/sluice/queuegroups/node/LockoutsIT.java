@@ -8,6 +8,8 @@ import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.DeclareCommand;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.file.Path;
@@ -58,11 +60,11 @@ class LockoutsIT {
             for (boolean suspended : List.of(true, false)) {
                 node.suspended = suspended;
                 node.changeCount.incrementAndGet();
-                // The test times out unless the queue begins to outlast its idle time, and then to expire again.
-                while (declare(client, 1) == suspended) {
-                    Thread.sleep(50);
-                }
-                Thread.sleep(50);
+                Eventually.holds(suspended ? "the queue outlasts its idle time" : "the queue expires again", () -> {
+                    boolean created = declare(client, 1);
+                    Sleep.ms(50, "the idle time passes");
+                    return created != suspended;
+                });
             }
         }
     }

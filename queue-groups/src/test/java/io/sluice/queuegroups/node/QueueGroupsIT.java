@@ -16,14 +16,13 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.bus.ShardAsk;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.junit5.VertxTest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -185,7 +184,7 @@ class QueueGroupsIT {
             for (int thousand = 0; thousand < 60; thousand++) {
                 client.send(client.ack(0, 2, epoch, thousand + 1, thousand * 1000L + 2, thousand * 1000L + 1000));
             }
-            await(() -> segments(node) <= 3);
+            Eventually.holds(() -> segments(node) <= 3);
             assertThat(node.stats(0).unacked()).isEqualTo(60);
         }
         try (TestNode node = TestNode.start(vertx, folder, 2)) {
@@ -201,13 +200,6 @@ class QueueGroupsIT {
         }
     }
 
-    /** For as long as it takes: the test's time-out ends what never comes. */
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
-    }
-
     private static int segments(TestNode node) {
         return node.groups.shards().get(0).log().segmentCount();
     }
@@ -218,8 +210,8 @@ class QueueGroupsIT {
             node.define(0);
             publish(node.client(0), 0, 100, 991);
 
-            await(() -> node.storageBytes.getOrDefault(TestNode.TENANT, 0L) == 100_000);
-            await(() -> node.meters.gauge("t0/sluice_ready") >= 100);
+            Eventually.holds(() -> node.storageBytes.getOrDefault(TestNode.TENANT, 0L) == 100_000);
+            Eventually.holds(() -> node.meters.gauge("t0/sluice_ready") >= 100);
             assertThat(node.meters.gauge("t0/sluice_ready")).isEqualTo(100);
         }
     }

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -79,7 +80,7 @@ final class ShardLoad {
         Duration cpu = cpu();
         long confirmed = load.confirmed;
         long delivered = load.delivered;
-        TimeUnit.SECONDS.sleep(1);
+        Sleep.ms(1_000, "the period of a report");
         long messages = load.delivered - delivered;
         double elapsed = (System.nanoTime() - startNs) / 1e9;
         String line = String.format(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,9 +34,7 @@ class HeapExchangeIT {
         }
     }
 
-    private void awaitAllowed(boolean allowed) throws InterruptedException {
-        while (leader.allows(7, HeapUse.BACKLOG, 0) != allowed) {
-            Thread.sleep(10);
-        }
+    private void awaitAllowed(boolean allowed) {
+        Eventually.passes(() -> assertThat(leader.allows(7, HeapUse.BACKLOG, 0)).isEqualTo(allowed));
     }
 }

@@ -11,11 +11,11 @@ import io.sluice.tenantmanager.api.ShardUsage;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.fakes.CountingMeters;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -35,16 +35,11 @@ class UsageExchangeIT {
             one.gate(7).connect();
             two.gate(7).connect();
             one.reportUsage(new ShardUsage(0, List.of(new ShardUsage.Tenant(7, 40, 2))));
-            until(() -> one.usage(7).connections() == 2 && two.usage(7).connections() == 2);
-            until(() -> two.usage(7).storageBytes() == 40 && two.usage(7).unackedMessages() == 2);
+            Eventually.holds(
+                    () -> one.usage(7).connections() == 2 && two.usage(7).connections() == 2);
+            Eventually.holds(
+                    () -> two.usage(7).storageBytes() == 40 && two.usage(7).unackedMessages() == 2);
         }
-    }
-
-    private static void until(BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 3_000 && !condition.getAsBoolean(); i++) {
-            Thread.sleep(10);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
     }
 
     private static final class AnyTenant implements Directory {

@@ -1,5 +1,7 @@
 package io.sluice.tenantmanager.fakes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sluice.config.HeapAccount;
 import io.sluice.log.api.LogNode;
 import io.sluice.metrics.ReadableMeters;
@@ -8,6 +10,7 @@ import io.sluice.tenantmanager.api.AdminSettings;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.rest.AdminDescription;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
@@ -193,15 +196,11 @@ public final class AdminServer implements AutoCloseable {
         });
     }
 
-    /** Returns when that list of pending tasks has at most so many. Fails after a minute. */
-    public void awaitPending(String path, int max) throws IOException, InterruptedException {
-        long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (get(path).json().getInteger("count") > max) {
-            if (System.nanoTime() > endNs) {
-                throw new AssertionError(
-                        "still pending after a minute: " + get(path).json());
-            }
-            Thread.sleep(20);
-        }
+    /** Returns when that list of pending tasks has at most so many. */
+    public void awaitPending(String path, int max) {
+        Eventually.passes(() -> {
+            JsonObject pending = get(path).json();
+            assertThat(pending.getInteger("count")).as("%s", pending).isLessThanOrEqualTo(max);
+        });
     }
 }

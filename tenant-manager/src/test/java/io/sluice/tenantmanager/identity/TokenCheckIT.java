@@ -14,6 +14,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.control.identity.TokenIssuer;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
@@ -50,20 +51,15 @@ class TokenCheckIT {
         }
     }
 
-    private SignedClaims awaitVerified(TokenCheck check, TokenIssuer issuer) throws JOSEException, LoginRefused {
+    private SignedClaims awaitVerified(TokenCheck check, TokenIssuer issuer) throws JOSEException {
         JWSObject token = new JWSObject(
                 new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
                 new Payload(JsonObject.of("iss", issuer.issuer(), "exp", 9_999_999_999L)
                         .encode()));
         token.sign(new ECDSASigner(key));
-        while (true) {
-            try {
-                return check.verify(token.serialize(), issuer);
-            } catch (LoginRefused refused) {
-                if (refused.result().code() != ErrorCode.UNAVAILABLE || Thread.interrupted()) {
-                    throw refused;
-                }
-            }
-        }
+        return Eventually.despite(
+                failure -> failure instanceof LoginRefused refused
+                        && refused.result().code() == ErrorCode.UNAVAILABLE,
+                () -> check.verify(token.serialize(), issuer));
     }
 }

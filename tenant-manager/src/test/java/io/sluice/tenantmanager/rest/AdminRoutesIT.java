@@ -16,6 +16,7 @@ import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RecordingShards;
 import io.sluice.tenantmanager.spi.OwnVersion;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -427,9 +428,7 @@ class AdminRoutesIT {
     void aNodeThatIsCutOffSaysHowOldItsAnswersAre() throws Exception {
         assertThat(server.get("/tenants").raw().headers().firstValue("Age")).isEmpty();
         server.manager.follow(() -> false, () -> 0);
-        while (!server.manager.isStale()) {
-            Thread.sleep(100);
-        }
+        Eventually.holds("a stale node", server.manager::isStale);
         assertThat(server.get("/tenants")
                         .raw()
                         .headers()

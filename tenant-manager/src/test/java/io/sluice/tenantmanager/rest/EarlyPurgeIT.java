@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,9 +42,8 @@ class EarlyPurgeIT {
         assertThat(refused.raw().body()).contains("first (disk space needed)");
 
         assertThat(server.delete("/tenants/second").json().getString("warning")).contains("first (disk space needed)");
-        while (server.get("/deleted-tenants").raw().body().contains("first")) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-        }
+        Eventually.passes(
+                () -> assertThat(server.get("/deleted-tenants").raw().body()).doesNotContain("first"));
         assertThat(server.get("/deleted-tenants").raw().body()).contains("second");
     }
 }

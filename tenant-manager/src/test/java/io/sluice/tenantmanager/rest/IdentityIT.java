@@ -17,6 +17,7 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
@@ -99,9 +100,7 @@ class IdentityIT {
         String second = bearer(server.post("/operators/ann/rotate", null));
         assertThat(List.of(first, second)).allMatch(server.manager::admitsOperator);
         String brief = bearer(server.post("/operators/ann/rotate", "{'validMs':1}"));
-        while (server.manager.admitsOperator(brief)) {
-            Thread.onSpinWait();
-        }
+        Eventually.holds("the expiry of the token", () -> !server.manager.admitsOperator(brief));
         refused(session(brief), 401, "expired");
         assertThat(session(first).status()).isEqualTo(401);
         assertThat(session(second).json().getString("operatorRole")).isEqualTo("operator");
@@ -179,11 +178,7 @@ class IdentityIT {
 
         key = newKey("second");
         String fresh = token(key);
-        int status;
-        do {
-            status = session(basic(fresh)).status();
-        } while (status == 503);
-        assertThat(status).isEqualTo(200);
+        assertThat(sessionOnceNot(503, basic(fresh)).status()).isEqualTo(200);
         assertThat(old.ended()).contains("not signed");
 
         AuthResult.External wide = logIn(fresh);
@@ -193,9 +188,7 @@ class IdentityIT {
 
         AuthResult.External last = logIn(fresh);
         server.put("/identity", "{'origins':[]}");
-        do {
-            status = session(basic(fresh)).status();
-        } while (status == 200);
+        sessionOnceNot(200, basic(fresh));
         assertThat(last.ended()).contains("not signed");
     }
 
@@ -271,11 +264,11 @@ class IdentityIT {
         server.put(LOGINS, logins(""));
         down = true;
         String fresh = basic(token(newKey("second")));
-        Answer answer;
-        do {
-            answer = session(fresh);
+        Eventually.holds("the failed fetch", () -> {
+            Answer answer = session(fresh);
             assertThat(answer.status()).isEqualTo(503);
-        } while (!answer.json().encode().contains("status 502"));
+            return answer.json().encode().contains("status 502");
+        });
         assertThat(session(fresh).status()).isEqualTo(503);
         assertThat(session(basic(token(key))).status()).isEqualTo(200);
     }
@@ -284,11 +277,7 @@ class IdentityIT {
     void aKeyIsRefusedForGoodOnlyAfterAFetchThatLookedForIt() throws Exception {
         signInWith("", "platform");
         String unknown = "Bearer " + token(newKey("unknown"));
-        Answer answer;
-        do {
-            answer = session(unknown);
-        } while (answer.status() == 503);
-        refused(answer, 401, "has no key 'unknown'");
+        refused(sessionOnceNot(503, unknown), 401, "has no key 'unknown'");
         assertThat(session("Bearer " + token(newKey("next"))).status()).isEqualTo(503);
     }
 
@@ -354,6 +343,15 @@ class IdentityIT {
 
     private Answer session(String authorization) throws Exception {
         return server.send("GET", "/session", null, authorization);
+    }
+
+    /** Returns the first answer that has another status. */
+    private Answer sessionOnceNot(int status, String authorization) {
+        return Eventually.despite(AssertionError.class::isInstance, () -> {
+            Answer answer = session(authorization);
+            assertThat(answer.status()).isNotEqualTo(status);
+            return answer;
+        });
     }
 
     private static void refused(Answer answer, int status, String detail) {

@@ -10,6 +10,7 @@ import io.sluice.tenantmanager.api.Verdict;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -171,9 +171,7 @@ class LimitRulesIT {
                 != 200) {
             aheadMs *= 2;
         }
-        while (acme().limits().connections() != 10 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(20_000_000);
-        }
+        Eventually.passes(() -> assertThat(acme().limits().connections()).isEqualTo(10));
         assertThat(server.get("/audit").raw().body()).contains("expire limit rules");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.charset.StandardCharsets;
@@ -57,9 +58,7 @@ class MissedChangesIT {
         server.manager.follow(() -> true, () -> missed);
 
         for (boolean outdated : List.of(true, false)) {
-            while (server.manager.isStale() != outdated) {
-                Thread.sleep(50);
-            }
+            Eventually.passes(() -> assertThat(server.manager.isStale()).isEqualTo(outdated));
             for (String who : List.of("Bearer " + token, "Basic " + pair)) {
                 assertThat(server.send("GET", "/tenants/acme", null, who).status())
                         .isEqualTo(outdated ? 503 : 200);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
@@ -106,9 +107,7 @@ class SentBackBodiesIT {
         String same = "{'role':'general','pinned':false}";
         assertThat(server.put(ACME + "/placement", same).status()).isEqualTo(200);
         server.manager.follow(() -> false, () -> 0);
-        while (!server.manager.isStale()) {
-            Thread.sleep(50);
-        }
+        Eventually.holds("a stale node", server.manager::isStale);
         assertThat(server.put(ACME + "/placement", same).status()).isEqualTo(503);
     }
 }

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.RequestSignature;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -94,9 +95,7 @@ class SigningKeyIT {
         String other = "b".repeat(43);
         server.close();
         server = new AdminServer(vertx, log, 0, other + "\n" + AdminServer.KEY);
-        while (!log.text().contains("SEAL_SECRET")) {
-            Thread.sleep(10);
-        }
+        Eventually.holds("the new seal", () -> log.text().contains("SEAL_SECRET"));
         server.close();
         server = new AdminServer(vertx, log, 0, other);
 

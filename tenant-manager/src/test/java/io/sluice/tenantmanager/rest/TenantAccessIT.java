@@ -8,6 +8,7 @@ import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.AdminServer.Answer;
 import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.sluice.tenantmanager.fakes.SomeClients;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxTest;
@@ -365,10 +366,7 @@ class TenantAccessIT {
         for (Socket socket : open) {
             socket.close();
         }
-        for (int i = 0; i < 1_000 && status != 200; i++) {
-            status = get("/session", reader).status();
-        }
-        assertThat(status).isEqualTo(200);
+        Eventually.passes(() -> assertThat(get("/session", reader).status()).isEqualTo(200));
     }
 
     @Test
@@ -427,11 +425,11 @@ class TenantAccessIT {
             for (int grantCount = 0; grantCount < 3; grantCount++) {
                 AtomicInteger left = new AtomicInteger(grantCount);
                 server.manager.chargePages((tenantId, weight, bytes) -> left.getAndDecrement() > 0 ? () -> {} : null);
-                Answer page = get(path + query, reader);
                 // The previous peek ends just after its response.
-                for (int i = 0; i < 1_000 && page.status() == 429; i++) {
-                    page = get(path + query, reader);
-                }
+                Answer page = Eventually.gets(() -> {
+                    Answer answer = get(path + query, reader);
+                    return answer.status() == 429 ? null : answer;
+                });
                 assertThat(page.status()).isEqualTo(200);
                 assertThat(page.json().getJsonArray("messages").encode()).contains("four");
                 assertThat(page.json().getInteger("examined", 1)).isOne();

@@ -11,6 +11,7 @@ import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.fakes.AdminServer;
 import io.sluice.tenantmanager.fakes.CountingMeters;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.nio.file.Path;
@@ -52,9 +53,7 @@ class ControlLogIT {
                 new CountingMeters(),
                 (name, cause) -> fatal.add(cause));
         AdminServer server = new AdminServer(vertx, node);
-        while (!server.manager.controlLog().isLeader()) {
-            Thread.sleep(20);
-        }
+        Eventually.holds("a leader", () -> server.manager.controlLog().isLeader());
         return server;
     }
 

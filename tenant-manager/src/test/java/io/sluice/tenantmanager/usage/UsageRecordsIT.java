@@ -21,6 +21,7 @@ import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
@@ -81,9 +82,7 @@ class UsageRecordsIT {
                 usual.tokens(),
                 usual.keys(),
                 HeapAccount.unlimited()));
-        while (!control.log().isLeader()) {
-            Thread.sleep(10);
-        }
+        Eventually.holds("a leader", () -> control.log().isLeader());
         propose(new NodeCommand.EnterNode(
                 "n1", 3, List.of("n1"), 1, 1, usual.keys().ids(), false));
         records = new UsageRecords(control, fake(DataShards.class, this::answer));

@@ -14,6 +14,7 @@ import io.sluice.client.VertxSluice;
 import io.sluice.local.LocalCluster;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -227,11 +228,7 @@ final class VertxAddressIT {
 
     /** Subscribes as soon as the exclusive place is free. */
     private VertxConsumer takePlace(String queue, ConsumerOptions options) throws Exception {
-        VertxConsumer other = null;
-        for (long startNs = System.nanoTime(); other == null; await(rig.vertx.timer(20))) {
-            assertThat(System.nanoTime() - startNs).as("the wait for the place").isLessThan(60_000_000_000L);
-            other = await(rig.client.consumer(queue, options).otherwiseEmpty());
-        }
+        VertxConsumer other = Eventually.gets(() -> await(rig.client.consumer(queue, options)));
         return other.exceptionHandler(endsWithItsSubscription -> {});
     }
 

@@ -4,16 +4,13 @@ import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
@@ -22,9 +19,6 @@ import software.amazon.awssdk.services.sqs.SqsClient;
 /** A tenant without limits, a key that may publish, consume and manage everywhere, and their nodes. */
 public final class Account implements AutoCloseable {
     public static final String HOST = "127.0.0.1";
-
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final LocalCluster cluster;
     private final String name;
@@ -35,8 +29,8 @@ public final class Account implements AutoCloseable {
         this.cluster = cluster;
         this.name = name;
         restore();
-        eventually(() -> admin("PUT", "", "{\"plan\":\"unlimited\"}"));
-        this.key = eventually(this::firstKey);
+        Eventually.gets(() -> admin("PUT", "", "{\"plan\":\"unlimited\"}"));
+        this.key = Eventually.gets(this::firstKey);
     }
 
     /** An election may have lost the answer to an earlier attempt, and with it the secret. */
@@ -98,7 +92,7 @@ public final class Account implements AutoCloseable {
                 .encode();
         String secret = admin("POST", "/keys", body).getString("key");
         for (LocalNode node : cluster.nodes()) {
-            eventually(() -> !node.alive()
+            Eventually.gets(() -> !node.alive()
                     || node.admin("GET", "/v1/tenants/" + name + "/keys", "").contains('"' + keyName + '"'));
         }
         return secret;
@@ -110,7 +104,7 @@ public final class Account implements AutoCloseable {
                 .seeds(cluster.tcp().toArray(String[]::new))
                 .tenant(name)
                 .key(key)
-                .connectTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PATIENCE_NS))
+                .connectTimeoutMs(60_000)
                 .build());
         clients.add(client);
         return client;
@@ -139,7 +133,7 @@ public final class Account implements AutoCloseable {
 
     /** The index of the running node that leads a group's shard; waits for an election. */
     public int leaderOf(String group) {
-        return eventually(() -> {
+        return Eventually.gets(() -> {
             String shard = "shard-" + admin("GET", "/groups/" + group, "").getInteger("shard");
             return new JsonObject(node().admin("GET", "/v1/cluster", ""))
                     .getJsonArray("shards").stream()
@@ -171,31 +165,7 @@ public final class Account implements AutoCloseable {
                 cluster.start(i);
             }
         }
-        cluster.nodes().forEach(node -> eventually(() -> node.admin("GET", "/readyz", "")));
-    }
-
-    /** Asks for a minute, until the answer is neither null, nor false, nor an exception. */
-    public static <T> T eventually(Callable<T> question) {
-        return eventually(Duration.ofNanos(PATIENCE_NS), question);
-    }
-
-    /** The same with another patience. */
-    public static <T> T eventually(Duration patience, Callable<T> question) {
-        long startNs = System.nanoTime();
-        Exception last = null;
-        while (System.nanoTime() - startNs < patience.toNanos()
-                && !Thread.currentThread().isInterrupted()) {
-            try {
-                T answer = question.call();
-                if (answer != null && !answer.equals(false)) {
-                    return answer;
-                }
-            } catch (Exception e) {
-                last = e;
-            }
-            LockSupport.parkNanos(POLL_NS);
-        }
-        throw new AssertionError("the awaited answer did not come", last);
+        cluster.nodes().forEach(node -> Eventually.gets(() -> node.admin("GET", "/readyz", "")));
     }
 
     @Override

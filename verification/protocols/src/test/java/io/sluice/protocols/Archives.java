@@ -3,6 +3,7 @@ package io.sluice.protocols;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,7 @@ record Archives(LocalNode node) {
     }
 
     byte[] export(String tenant) {
-        return Account.eventually(() -> {
+        return Eventually.gets(() -> {
             try (InputStream archive = open(tenant)) {
                 return archive.readAllBytes();
             }
@@ -66,7 +67,7 @@ record Archives(LocalNode node) {
 
     void awaitAudit(String action, String name) {
         String wanted = JsonObject.of("action", action, "target", name).encode().replaceAll("[{}]", "");
-        Account.eventually(() -> get("audit?limit=1000").encode().contains(wanted));
+        Eventually.gets(() -> get("audit?limit=1000").encode().contains(wanted));
     }
 
     JsonObject get(String path) throws IOException {

@@ -11,6 +11,7 @@ import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocols.eventbus.BridgeSocket;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageProducer;
@@ -59,7 +60,7 @@ class BufferLeaksIT {
     }
 
     private void awaitUnacked(int count) {
-        Account.eventually(
+        Eventually.gets(
                 () -> account.admin("GET", "/groups/amqp/queues/cut", "").getInteger("unacked") == count);
     }
 
@@ -69,7 +70,7 @@ class BufferLeaksIT {
         assertThat(proxy.hasCut()).isFalse();
         // Only clients that wait for a confirm notice the cut.
         var unused = catchThrowable(() -> publish.accept("x".repeat(CUT_BODY_BYTES)));
-        Account.eventually(proxy::hasCut);
+        Eventually.gets(proxy::hasCut);
     }
 
     @Test
@@ -87,7 +88,7 @@ class BufferLeaksIT {
         List<Integer> sizes = new CopyOnWriteArrayList<>();
         account.connect()
                 .consumer(QUEUE, ConsumerOptions.DEFAULT.withAutoAck(true), got -> sizes.add(got.body().length));
-        Account.eventually(() -> sizes.size() >= count);
+        Eventually.gets(() -> sizes.size() >= count);
         assertThat(sizes).doesNotHaveDuplicates();
     }
 

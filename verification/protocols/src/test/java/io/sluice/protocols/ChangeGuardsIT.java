@@ -9,6 +9,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocols.kafka.KafkaClients;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -230,9 +231,9 @@ class ChangeGuardsIT {
         assertThat(call(account.key(), "DELETE", QUEUES + "secret", "")).startsWith("200");
         assertThat(call(account.key(), "POST", QUEUES + "secret/undelete", "")).startsWith("200");
         assertThat(call(account.key(), "DELETE", QUEUES + "secret", "")).startsWith("200");
-        Account.eventually(() -> stores(0));
+        Eventually.gets(() -> stores(0));
         fill("mine", 6, 100_000);
-        Account.eventually(() -> stores(6));
+        Eventually.gets(() -> stores(6));
 
         assertThat(call(account.key(), "POST", QUEUES + "secret/undelete", ""))
                 .startsWith("409")
@@ -309,7 +310,7 @@ class ChangeGuardsIT {
             assertThat(call(account.key(), "POST", QUEUES + "mine/purge", "")).startsWith("200");
         }
 
-        Account.eventually(() -> recorded().contains("delete exchange"));
+        Eventually.gets(() -> recorded().contains("delete exchange"));
         assertThat(recorded()).containsOnlyOnce("declare exchange", "bind", "delete exchange", "purge queue");
     }
 

@@ -13,6 +13,7 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -345,7 +346,7 @@ class ClientChargesIT {
         clients.closeAll();
         for (Account tenant : tenants) {
             // A shard keeps the fetch of a closed client for up to a second, which would count against the next test.
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 Map<String, Long> charges = HeapScale.charges(tenant);
                 return charges.getOrDefault("clients", 0L) == 0 && charges.getOrDefault("buffers", 0L) == 0;
             });

@@ -3,6 +3,7 @@ package io.sluice.protocols;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -127,7 +128,7 @@ public final class ClientScript implements AutoCloseable {
     /** Waits until it has written this. */
     public void await(String text) throws IOException {
         try {
-            Account.eventually(() -> !process.isAlive() || output().contains(text));
+            Eventually.gets(() -> !process.isAlive() || output().contains(text));
         } finally {
             assertThat(output()).contains(text);
         }

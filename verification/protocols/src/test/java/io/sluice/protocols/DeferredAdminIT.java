@@ -9,6 +9,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,11 +42,11 @@ class DeferredAdminIT {
         account = fresh;
         admin("PUT", "/groups/g", "{'queues':[{'name':'q','partitions':2}]}");
         client = account.connect();
-        publisher = Account.eventually(() -> client.publisher("g"));
+        publisher = Eventually.gets(() -> client.publisher("g"));
     }
 
     private JsonObject admin(String method, String path, String body) {
-        return Account.eventually(() -> account.admin(method, path, body.replace('\'', '"')));
+        return Eventually.gets(() -> account.admin(method, path, body.replace('\'', '"')));
     }
 
     private HttpResponse<String> asKey(String key, String method, String path, String body) throws Exception {
@@ -67,7 +68,7 @@ class DeferredAdminIT {
     }
 
     private void defer(Deferral deferral) {
-        Account.eventually(() -> publisher
+        Eventually.gets(() -> publisher
                 .defer("q", Message.of("body of " + deferral.id()).withHeader("h", "v"), deferral)
                 .join());
     }
@@ -90,9 +91,9 @@ class DeferredAdminIT {
     }
 
     private void assertCommitDelivers() {
-        assertThat(Account.eventually(() -> client.commit("g/q", "p").join())).isEqualTo(DeferralOutcome.COMMITTED);
-        ReceivedMessage received = Account.eventually(
-                () -> client.receiver("g/q").receive(1, 1_000).get(0));
+        assertThat(Eventually.gets(() -> client.commit("g/q", "p").join())).isEqualTo(DeferralOutcome.COMMITTED);
+        ReceivedMessage received =
+                Eventually.gets(() -> client.receiver("g/q").receive(1, 1_000).get(0));
         assertThat(received.body()).asString(StandardCharsets.UTF_8).isEqualTo("body of p");
     }
 
@@ -136,7 +137,7 @@ class DeferredAdminIT {
     void aListCountsTowardsTheDeliveryRate() throws Exception {
         deferBothKinds();
         admin("PATCH", "", "{'limits':{'deliver.bytesPerSecond':{'rate':1,'burst':1}}}");
-        Account.eventually(
+        Eventually.gets(
                 () -> asKey(account.key(), "GET", QUEUE + "/scheduled", "").statusCode() == 429);
         assertThat(ids(account.admin("GET", QUEUE + "/scheduled", ""))).hasSize(2);
     }
@@ -171,7 +172,7 @@ class DeferredAdminIT {
         assertThat(admin("POST", QUEUE + "/prepared/roll-back", "{'id':'bad'}").getString("outcome"))
                 .isEqualTo("rolled-back");
         assertThat(decide(writer, "/prepared/commit", "bad")).startsWith("409").contains("already rolled back");
-        Account.eventually(() -> admin("GET", QUEUE, "").getLong("depth") == 2);
+        Eventually.gets(() -> admin("GET", QUEUE, "").getLong("depth") == 2);
         assertThat(decide(writer, "/scheduled/cancel", "due")).startsWith("409").contains("already due");
         assertThat(admin("GET", "/audit", "").encode())
                 .contains("cancel scheduled message", "commit prepared message", "roll back prepared message", ODD_ID)
@@ -209,8 +210,7 @@ class DeferredAdminIT {
         String plain = "/groups/g/queues/plain";
         admin("PUT", plain, "{}");
         for (Deferral each : List.of(Deferral.afterDelay("s", HOUR_MS), Deferral.prepared("p", "shop", HOUR_MS))) {
-            Account.eventually(
-                    () -> publisher.defer("plain", Message.of(""), each).join());
+            Eventually.gets(() -> publisher.defer("plain", Message.of(""), each).join());
         }
         String warning = "has 2 scheduled or prepared messages; those without a key are dropped";
         String state = JsonObject.of("form", "state").encode();
@@ -232,7 +232,7 @@ class DeferredAdminIT {
         }
         admin("DELETE", QUEUE, "");
         admin("PUT", QUEUE, "{'partitions':2}");
-        publisher = Account.eventually(() -> client.publisher("g"));
+        publisher = Eventually.gets(() -> client.publisher("g"));
         defer(Deferral.afterDelay("s1", HOUR_MS));
         JsonObject merge = admin("POST", QUEUE + "/undelete?merge=true", "").getJsonObject("merge");
         assertThat(merge.getMap()).containsEntry("left", 1).containsEntry("delayed", 1);
@@ -247,13 +247,13 @@ class DeferredAdminIT {
         Message large = Message.of(new byte[10_000]);
         publisher.defer("q", large, Deferral.afterDelay("s", HOUR_MS)).join();
         publisher.defer("q", large, Deferral.prepared("p", "shop", HOUR_MS)).join();
-        Account.eventually(() -> admin("GET", "/usage", "")
+        Eventually.gets(() -> admin("GET", "/usage", "")
                         .getJsonObject("usage")
                         .getJsonObject("storageBytes")
                         .getLong("used")
                 > 20_000);
         admin("PATCH", "", "{'limits':{'storageBytes':15000}}");
-        Account.eventually(() -> publisher
+        Eventually.gets(() -> publisher
                 .defer("q", Message.of(""), Deferral.afterDelay("probe", HOUR_MS))
                 .handle((id, failure) -> failure != null && failure.getMessage().contains("storageBytes"))
                 .join());
@@ -269,23 +269,23 @@ class DeferredAdminIT {
         List<JsonObject> before = lists();
         Archives archives = new Archives(account.node());
         int shard = 1 - admin("GET", "/groups/g", "").getInteger("shard");
-        Account.eventually(() -> admin("GET", "/groups/g", "").getInteger("shard") == shard
+        Eventually.gets(() -> admin("GET", "/groups/g", "").getInteger("shard") == shard
                 || account.admin(
                                 "POST",
                                 "/groups/g/move",
                                 JsonObject.of("shard", shard).encode())
                         .isEmpty());
-        Account.eventually(() -> archives.get("pending?tenant=" + account.name())
+        Eventually.gets(() -> archives.get("pending?tenant=" + account.name())
                 .getJsonArray("pending")
                 .isEmpty());
         assertThat(lists()).isEqualTo(before);
 
         String copy = account.name() + "-copy";
         byte[] archive = archives.export(account.name());
-        Account.eventually(() -> archives.get("tenants?limit=1000").encode().contains(copy)
+        Eventually.gets(() -> archives.get("tenants?limit=1000").encode().contains(copy)
                 || !archives.upload(archive, copy, 201).isEmpty());
         assertThat(Stream.of("/scheduled", "/prepared")
-                        .map(list -> Account.eventually(() -> archives.get("tenants/" + copy + QUEUE + list))))
+                        .map(list -> Eventually.gets(() -> archives.get("tenants/" + copy + QUEUE + list))))
                 .isEqualTo(before);
 
         account.killLeaderOf("g");

@@ -3,6 +3,7 @@ package io.sluice.protocols;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ class ExamplesIT {
 
     private void receivesAndAcks(ClientScript example) throws Exception {
         receives(example);
-        Account.eventually(
+        Eventually.gets(
                 () -> account.admin("GET", "/groups/orders/queues/created", "").getLong("out") == 1);
     }
 }

@@ -10,6 +10,7 @@ import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,17 +35,17 @@ class FollowLeaderIT {
 
     @Test
     void busyClientsMoveToTheLeaderAndNothingIsRepeated(Account tenant) throws Exception {
-        Account.eventually(() -> tenant.admin("PUT", "/groups/g", "{\"queues\":[{\"name\":\"q\"}]}"));
+        Eventually.gets(() -> tenant.admin("PUT", "/groups/g", "{\"queues\":[{\"name\":\"q\"}]}"));
         int first = tenant.cluster().index(leader(tenant));
         try (SluiceClient producing = connect(tenant, "producing", first + 1);
                 SluiceClient consuming = connect(tenant, "consuming", first + 2)) {
-            Account.eventually(() -> consuming.consumer("g/q", ConsumerOptions.DEFAULT, delivery -> {
+            Eventually.gets(() -> consuming.consumer("g/q", ConsumerOptions.DEFAULT, delivery -> {
                 received.add(new String(delivery.body(), StandardCharsets.UTF_8));
                 delivery.ack();
             }));
-            Publisher publisher = Account.eventually(() -> producing.publisher("g"));
+            Publisher publisher = Eventually.gets(() -> producing.publisher("g"));
 
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 publish(publisher);
                 String leader = leader(tenant);
                 return nodes(tenant).equals(Map.of("producing", leader, "consuming", leader));
@@ -52,7 +53,7 @@ class FollowLeaderIT {
             publish(publisher);
 
             outcomes.forEach(CompletableFuture::join);
-            Account.eventually(() -> received.size() >= outcomes.size());
+            Eventually.gets(() -> received.size() >= outcomes.size());
             assertThat(received)
                     .containsExactlyElementsOf(IntStream.range(0, outcomes.size())
                             .mapToObj(String::valueOf)
@@ -87,7 +88,7 @@ class FollowLeaderIT {
     }
 
     private static String leader(Account tenant) {
-        return Account.eventually(() -> {
+        return Eventually.gets(() -> {
             String shard = "shard-" + tenant.admin("GET", "/groups/g", "").getInteger("shard");
             return new JsonObject(tenant.node().admin("GET", "/v1/cluster", ""))
                     .getJsonArray("shards").stream()

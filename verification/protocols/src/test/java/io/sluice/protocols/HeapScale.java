@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -117,9 +119,9 @@ final class HeapScale implements BeforeAllCallback, AfterAllCallback {
     }
 
     private static Map<String, Long> steadyCharges(Account tenant) {
-        return Account.eventually(() -> {
+        return Eventually.gets(() -> {
             Map<String, Long> first = charges(tenant);
-            Thread.sleep(STEADY_MS);
+            Sleep.ms(STEADY_MS, "the charges must not change meanwhile");
             return first.equals(charges(tenant)) ? first : null;
         });
     }

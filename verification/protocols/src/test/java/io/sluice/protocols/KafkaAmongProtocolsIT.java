@@ -14,6 +14,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocols.kafka.KafkaClients;
 import io.sluice.protocols.mqtt.RawDevice;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -166,7 +167,7 @@ class KafkaAmongProtocolsIT {
                         got.getBody())),
                 tag -> {});
 
-        Account.eventually(() -> own.size() + rabbit.size() >= 6);
+        Eventually.gets(() -> own.size() + rabbit.size() >= 6);
         assertThat(own)
                 .containsExactlyInAnyOrder("k0 r0 ", "k1 r1 v1", "k2 r2 v2")
                 .hasSameElementsAs(rabbit);
@@ -315,7 +316,7 @@ class KafkaAmongProtocolsIT {
         assertThat(account.admin("GET", PATH + "/subscriptions", "").getJsonArray("subscriptions"))
                 .hasSize(1);
         fresh.unsubscribe("$queue/" + QUEUE);
-        Account.eventually(() -> account.admin("GET", PATH + "/subscriptions", "")
+        Eventually.gets(() -> account.admin("GET", PATH + "/subscriptions", "")
                 .getJsonArray("subscriptions")
                 .isEmpty());
     }

@@ -2,9 +2,12 @@ package io.sluice.protocols;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.pkitesting.X509Bundle;
 import io.sluice.protocols.kafka.KafkaClients;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,11 +71,12 @@ final class KafkaLoginsIT {
         TenantAuthority authority = TenantAuthority.of(account);
         // On a slow machine a token may expire before it is shown again.
         AtomicInteger seconds = new AtomicInteger(1);
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             try (Admin admin = KafkaClients.admin(
                     account, KafkaClients.login(account.name(), authority.token("app", seconds.incrementAndGet())))) {
                 while (metric(admin, "successful-reauthentication-total") == 0) {
                     admin.listTopics().names().get();
+                    Sleep.ms(20, "the pace of the requests while the token expires");
                 }
                 return true;
             }
@@ -84,7 +88,7 @@ final class KafkaLoginsIT {
         // On a slow machine a token may expire before its successor is fetched.
         AtomicInteger seconds = new AtomicInteger(2);
         try (TokenEndpoint endpoint = new TokenEndpoint(TenantAuthority.of(account), seconds::get)) {
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 seconds.incrementAndGet();
                 try (Admin admin = KafkaClients.admin(account, endpoint.settings(account.name(), "shop"))) {
                     admin.listTopics().names().get();
@@ -92,7 +96,7 @@ final class KafkaLoginsIT {
                     long expiredMs = System.currentTimeMillis() + 1_000L * seconds.get() + 1_200;
                     while (System.currentTimeMillis() < expiredMs) {
                         admin.listTopics().names().get();
-                        Thread.sleep(20);
+                        Sleep.ms(20, "the pace of the requests while the token expires");
                     }
                     return metric(admin, "successful-reauthentication-total") > 0
                             && metric(admin, "connection-creation-total") == connections;
@@ -108,12 +112,8 @@ final class KafkaLoginsIT {
                         .contains("stream");
                 JsonObject logins = new JsonObject(endpoint.authority.logins()).put("revoked", List.of("sub=app"));
                 account.admin("PUT", "/logins", logins.encode());
-                assertThatThrownBy(() -> {
-                            while (true) {
-                                admin.listTopics().names().get();
-                                Thread.sleep(20);
-                            }
-                        })
+                assertThat(Eventually.gets(() ->
+                                catchThrowable(() -> admin.listTopics().names().get())))
                         .hasCauseInstanceOf(SaslAuthenticationException.class)
                         .hasMessageContaining("revoked by its claim sub");
             }
@@ -135,8 +135,7 @@ final class KafkaLoginsIT {
         }
         try (Admin admin = KafkaClients.admin(account)) {
             KafkaFuture<Set<String>> topics = admin.listTopics().names();
-            Account.eventually(
-                    () -> account.admin("GET", "/events", "").encode().contains("a login was put off"));
+            Eventually.gets(() -> account.admin("GET", "/events", "").encode().contains("a login was put off"));
             clients.closeAll();
             assertThat(topics.get()).isEmpty();
         }

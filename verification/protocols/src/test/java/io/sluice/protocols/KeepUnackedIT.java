@@ -8,6 +8,7 @@ import io.sluice.client.ReceivedMessage;
 import io.sluice.client.Receiver;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,13 +40,13 @@ class KeepUnackedIT {
         account = fresh;
         admin("PUT", "/groups/g", "{'queues':[{'name':'q','form':'stream','keepUnacked':true,'maxMessages':2}]}");
         SluiceClient client = account.connect();
-        publisher = Account.eventually(() -> client.publisher("g"));
+        publisher = Eventually.gets(() -> client.publisher("g"));
         audit = client.receiver("g/q").withSubscription("audit").withFilter("#");
-        assertThat(Account.eventually(() -> audit.receive(1, 0))).isEmpty();
+        assertThat(Eventually.gets(() -> audit.receive(1, 0))).isEmpty();
     }
 
     private JsonObject admin(String method, String path, String body) {
-        return Account.eventually(() -> account.admin(method, path, body.replace('\'', '"')));
+        return Eventually.gets(() -> account.admin(method, path, body.replace('\'', '"')));
     }
 
     private void publishAll() {
@@ -58,7 +59,7 @@ class KeepUnackedIT {
 
     private void assertAuditGetsAll() {
         Set<String> bodies = new TreeSet<>();
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             for (ReceivedMessage message : audit.receive(COUNT, 100)) {
                 bodies.add(new String(message.body(), StandardCharsets.UTF_8));
                 message.receipt().ack().join();
@@ -66,7 +67,7 @@ class KeepUnackedIT {
             return bodies.size() == COUNT;
         });
         // An added partition also waits for the subscription of its growth, for half a minute.
-        Account.eventually(() -> !"audit".equals(admin("GET", QUEUE, "").getString("heldBy")));
+        Eventually.gets(() -> !"audit".equals(admin("GET", QUEUE, "").getString("heldBy")));
     }
 
     private String tenantMetrics() throws Exception {
@@ -95,15 +96,15 @@ class KeepUnackedIT {
         assertThat(queue.getLong("heldBytes")).isBetween(38_000L, 40_000L);
         assertThat(queue.fieldNames()).noneMatch(name -> name.contains(":"));
         assertThat(tenantMetrics()).containsPattern("sluice_subscription_held_messages\\{.*\"audit\"} 38\\b");
-        Account.eventually(
+        Eventually.gets(
                 () -> admin("GET", "/events?kind=retention-held", "").encode().contains("Subscription audit of g/q"));
 
         admin("PATCH", "", "{'limits':{'storageBytes':15000}}");
-        Account.eventually(
+        Eventually.gets(
                 () -> admin("GET", "/now", "").encode().contains("storageBytes of " + account.name() + " is exceeded"));
         assertThat(refusalOfAPublish()).contains("storageBytes", "retention", "heldBy");
         assertAuditGetsAll();
-        Account.eventually(() -> refusalOfAPublish().isEmpty());
+        Eventually.gets(() -> refusalOfAPublish().isEmpty());
     }
 
     @Test
@@ -121,7 +122,7 @@ class KeepUnackedIT {
     @Test
     void anAddedPartitionKeepsItsMessagesForAnAbsentSubscription() {
         admin("PATCH", QUEUE + "?force=true", "{'partitions':3}");
-        Account.eventually(() ->
+        Eventually.gets(() ->
                 admin("GET", "/groups/g~2/queues/q/subscriptions", "").encode().contains("\"audit\""));
         publishAll();
 
@@ -135,7 +136,7 @@ class KeepUnackedIT {
         String path = "/groups/g/queues/jobs";
         admin("PUT", path, "{'form':'work'}");
         for (int i = 0; i < 6; i++) {
-            Account.eventually(() -> publisher
+            Eventually.gets(() -> publisher
                     .publish("jobs", Message.of("job"))
                     .thenApply(done -> true)
                     .join());

@@ -18,6 +18,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNodeSpec;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import jakarta.jms.JMSContext;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -95,10 +96,10 @@ class LargeMessagesIT {
                         Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "dead"));
             }
             channel.basicPublish("", "rabbit", null, body);
-            GetResponse got = Account.eventually(() -> channel.basicGet("rabbit", false));
+            GetResponse got = Eventually.gets(() -> channel.basicGet("rabbit", false));
             checked(got.getBody());
             channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
-            Account.eventually(() -> channel.messageCount("dead") == 1);
+            Eventually.gets(() -> channel.messageCount("dead") == 1);
         }
     }
 

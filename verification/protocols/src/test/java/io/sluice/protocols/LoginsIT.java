@@ -20,6 +20,7 @@ import com.rabbitmq.client.impl.LongStringHelper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class LoginsIT {
         // On a slow machine a token may expire before it arrives.
         AtomicInteger seconds = new AtomicInteger(1);
         Connection connection =
-                Account.eventually(() -> rabbit(account, authority.token("app", seconds.incrementAndGet()), 0)
+                Eventually.gets(() -> rabbit(account, authority.token("app", seconds.incrementAndGet()), 0)
                         .newConnection());
 
         assertThat(endOf(connection)).contains("expired");
@@ -61,7 +62,7 @@ final class LoginsIT {
     void aConnectionLastsAsLongAsItsUpdatedSecret(Account account) throws Exception {
         TenantAuthority authority = TenantAuthority.of(account);
         AtomicInteger seconds = new AtomicInteger(1);
-        List<Connection> both = Account.eventually(() -> {
+        List<Connection> both = Eventually.gets(() -> {
             ConnectionFactory brief = rabbit(account, authority.token("app", seconds.incrementAndGet()), 0);
             Connection renewed = brief.newConnection();
             updateSecret(renewed, authority.token("app", 600));
@@ -207,7 +208,7 @@ final class LoginsIT {
 
             revoke(account, "sub=app-0");
 
-            Account.eventually(() -> !devices.get(0).getState().isConnected());
+            Eventually.gets(() -> !devices.get(0).getState().isConnected());
             publishes(devices.get(devices.size() - 1));
         } finally {
             devices.stream().filter(device -> device.getState().isConnected()).forEach(Mqtt5BlockingClient::disconnect);
@@ -230,7 +231,7 @@ final class LoginsIT {
 
         account.admin("PUT", "/logins", new TenantAuthority(account.name()).logins());
 
-        Account.eventually(() -> !device.getState().isConnected());
+        Eventually.gets(() -> !device.getState().isConnected());
     }
 
     private static void publishes(Mqtt5BlockingClient device) {
@@ -263,7 +264,7 @@ final class LoginsIT {
 
             // A close fails if the client learns of the end only then.
             assertThat(ended.get(60, TimeUnit.SECONDS)).hasMessageContaining("revoked");
-            Account.eventually(
+            Eventually.gets(
                     () -> !account.admin("GET", "/connections", "").encode().contains("app-2"));
         }
     }
@@ -273,24 +274,23 @@ final class LoginsIT {
     void loginsAndOperatorsHoldOnEveryNode(Account account) throws Exception {
         String token = TenantAuthority.of(account).token("app", 3_600);
         String wanted = JsonObject.of("name", account.name(), "role", "metrics").encode();
-        String scraper = Account.eventually(() -> {
+        String scraper = Eventually.gets(() -> {
             // An election may have lost the answer to an earlier attempt.
             deleteOperator(account);
             return new JsonObject(account.node().admin("POST", "/v1/operators", wanted)).getString("token");
         });
-        Connection connection =
-                Account.eventually(() -> rabbit(account, token, 2).newConnection());
-        Account.eventually(() -> scrape(account.cluster().node(1), scraper) == 200);
+        Connection connection = Eventually.gets(() -> rabbit(account, token, 2).newConnection());
+        Eventually.gets(() -> scrape(account.cluster().node(1), scraper) == 200);
 
         revoke(account, "sub=app");
         deleteOperator(account);
 
         assertThat(endOf(connection)).contains("revoked");
-        Account.eventually(() -> scrape(account.cluster().node(1), scraper) == 401);
+        Eventually.gets(() -> scrape(account.cluster().node(1), scraper) == 401);
     }
 
     private static void deleteOperator(Account account) {
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             if (account.node().admin("GET", "/v1/operators", "").contains('"' + account.name() + '"')) {
                 account.node().admin("DELETE", "/v1/operators/" + account.name(), "");
             }
@@ -308,7 +308,7 @@ final class LoginsIT {
     }
 
     private static void revoke(Account account, String claim) {
-        Account.eventually(() -> account.admin(
+        Eventually.gets(() -> account.admin(
                 "POST", "/logins/revoke", JsonObject.of("claim", claim).encode()));
     }
 
@@ -335,7 +335,7 @@ final class LoginsIT {
         Channel channel = connection.createChannel();
         channel.queueDeclare("jobs", true, false, false, null);
         channel.basicPublish("", "jobs", null, new byte[] {7});
-        assertThat(Account.eventually(() -> channel.basicGet("jobs", true)).getBody())
+        assertThat(Eventually.gets(() -> channel.basicGet("jobs", true)).getBody())
                 .containsExactly(7);
     }
 

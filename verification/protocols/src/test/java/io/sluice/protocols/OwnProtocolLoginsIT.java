@@ -12,6 +12,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -74,14 +75,14 @@ final class OwnProtocolLoginsIT {
             var publisher = client.publisher("jobs");
             client.useKey(authority.token("app", 900));
             publisher.publish("mail", Message.of("hello").withKey("renewed")).get(60, TimeUnit.SECONDS);
-            Account.eventually(() -> received.stream().anyMatch(delivery -> "renewed".equals(delivery.key())));
+            Eventually.gets(() -> received.stream().anyMatch(delivery -> "renewed".equals(delivery.key())));
         }
     }
 
     @Test
     void theJavaClientShowsItsCertificateAlsoAfterTheNodeReloadedItsOwn() throws Exception {
         new ProcessBuilder("kill", "-HUP", String.valueOf(node.pid())).start().waitFor();
-        Account.eventually(() -> Files.readString(node.logFile()).contains("loaded gateway.tls.cert"));
+        Eventually.gets(() -> Files.readString(node.logFile()).contains("loaded gateway.tls.cert"));
 
         ClientOptions own = options()
                 .certificate(

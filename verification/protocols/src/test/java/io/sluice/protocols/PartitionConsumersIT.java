@@ -14,6 +14,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocols.mqtt.RawDevice;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -189,7 +190,7 @@ class PartitionConsumersIT {
         channel.basicCancel(tag);
         channel.basicRecover();
         assertThat(arrivals).isEmpty();
-        Account.eventually(() -> channel.messageCount("q") == COUNT);
+        Eventually.gets(() -> channel.messageCount("q") == COUNT);
         assertThat(channel.queuePurge("q").getMessageCount()).isEqualTo(COUNT);
     }
 

@@ -27,6 +27,7 @@ import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Reject;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ class PresencesIT {
                     .isEqualTo(fresh.presenceId());
             account.admin("DELETE", "/groups/g/presences/" + fresh.presenceId(), "");
             assertThat(third.next(PresenceLost.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
-            Account.eventually(() ->
+            Eventually.gets(() ->
                     third.ask(Declare.inspect(2, "g/wills"), Declared.class).messages() == 3);
             assertThat(list("presences").getInteger("total")).isZero();
         }
@@ -120,12 +121,12 @@ class PresencesIT {
             int shard = 1 - account.admin("GET", "/groups/g", "").getInteger("shard");
             account.admin(
                     "POST", "/groups/g/move", JsonObject.of("shard", shard).encode());
-            Account.eventually(() -> account.admin("GET", "/groups/g", "").getInteger("shard") == shard);
+            Eventually.gets(() -> account.admin("GET", "/groups/g", "").getInteger("shard") == shard);
             assertThat(other.refusal(new Subscribe(3, 1, 0, "g/mine"))).isEqualTo(ErrorCode.CONFLICT);
             owner.ask(new Subscribe(2, 1, 0, "g/mine"), Subscribed.class);
             assertThat(owner.next(Deliver.class).messages()).isEqualTo(MESSAGE);
         }
-        Account.eventually(() -> list("local-queues").getInteger("total") == 0);
+        Eventually.gets(() -> list("local-queues").getInteger("total") == 0);
     }
 
     @Test
@@ -135,7 +136,7 @@ class PresencesIT {
                     .handle();
             long[] sequence = {0};
             // On a slow machine the queue may expire before the publish.
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 peer.ask(
                         Declare.make(2, "g/short", new LocalQueueSpec(false, false, 500, QueueOptions.DEFAULT, "")),
                         Declared.class);
@@ -147,7 +148,7 @@ class PresencesIT {
                 return outcome instanceof Confirm;
             });
         }
-        Account.eventually(() -> account.admin("GET", "/events?kind=messages-dropped", "")
+        Eventually.gets(() -> account.admin("GET", "/events?kind=messages-dropped", "")
                 .encode()
                 .contains("Queue short was no longer used"));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.X509Bundle;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import org.apache.pulsar.client.api.Authentication;
 import org.apache.pulsar.client.api.AuthenticationFactory;
@@ -78,7 +79,7 @@ final class PulsarLoginsIT {
     @Test
     void aJwtNeedsNoPrefixIfItsAudienceNamesTheTenant(Account account) throws Exception {
         TenantAuthority authority = new TenantAuthority("sluice-" + account.name());
-        Account.eventually(() -> account.admin("PUT", "/logins", authority.logins()));
+        Eventually.gets(() -> account.admin("PUT", "/logins", authority.logins()));
         String jwt = authority.token("app", 600);
 
         sendAndReceive(overTls(account, AuthenticationFactory.token(jwt)));

@@ -9,6 +9,7 @@ import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
 import io.sluice.protocols.kafka.KafkaClients;
 import io.sluice.protocols.mqtt.RawDevice;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -82,8 +83,8 @@ class SharedStreamsIT {
 
     /** Waits until the link has no lag, and the target has exactly so many messages. */
     private void assertCopied(String queue, long count) throws IOException {
-        Account.eventually(() -> billing.admin("GET", path(queue), "").getLong("in") >= count);
-        JsonObject status = Account.eventually(() -> {
+        Eventually.gets(() -> billing.admin("GET", path(queue), "").getLong("in") >= count);
+        JsonObject status = Eventually.gets(() -> {
             JsonObject now =
                     billing.admin("GET", "/links", "").getJsonArray("links").getJsonObject(0);
             return now.getLong("lag", -1L) == 0 ? now : null;
@@ -207,13 +208,13 @@ class SharedStreamsIT {
             send(producer, List.of(record(0, update.substring(0, 1), update.substring(1))));
         }
         send(producer, List.of(record(0, "c", null)));
-        Account.eventually(() -> shop.admin("GET", path(SOURCE), "").getLong("ready") == 3);
+        Eventually.gets(() -> shop.admin("GET", path(SOURCE), "").getLong("ready") == 3);
         billing.admin("POST", "/resume", "");
         assertThat(copiedLines(1, 3)).containsExactly("0 b=1", "0 a=2", "0 c=null");
 
         send(producer, List.of(record(0, "b", null)));
         assertCopied(SOURCE, 4);
-        Account.eventually(() -> billing.admin("GET", path(SOURCE), "").getLong("ready") == 3);
+        Eventually.gets(() -> billing.admin("GET", path(SOURCE), "").getLong("ready") == 3);
         assertThat(fetch(billing, 1, 3))
                 .map(got -> got.key() + "=" + got.value())
                 .containsExactly("a=2", "c=null", "b=null");
@@ -232,7 +233,7 @@ class SharedStreamsIT {
                         .toList());
 
         Channel channel = clients.rabbit(billing, "amqp").createChannel();
-        var got = Account.eventually(() -> channel.basicGet("q", true));
+        var got = Eventually.gets(() -> channel.basicGet("q", true));
         assertThat(got.getEnvelope().getRoutingKey()).isEqualTo("rabbit");
         assertThat(got.getProps().getHeaders().get("region")).hasToString("eu");
         assertThat(got.getBody()).asString(UTF_8).isEqualTo("rabbit" + PADDING);
@@ -309,7 +310,7 @@ class SharedStreamsIT {
         assertCopied(ClientsOfEachKind.QUEUE, 1);
         var got = clients.rabbit(billing, "amqp").createChannel().basicGet("q", true);
         assertThat(got.getEnvelope().getRoutingKey()).isEqualTo("after");
-        Account.eventually(() -> own.size() >= 2);
+        Eventually.gets(() -> own.size() >= 2);
         assertThat(own).containsExactly("before", "after");
     }
 }

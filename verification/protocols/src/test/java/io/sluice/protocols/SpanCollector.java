@@ -3,6 +3,7 @@ package io.sluice.protocols;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.trace.v1.Span;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -58,7 +59,7 @@ public final class SpanCollector {
 
     /** Waits for so many children of that context whose names have the prefix. */
     public List<Span> await(String traceparent, String prefix, int count) {
-        return Account.eventually(() -> {
+        return Eventually.gets(() -> {
             List<Span> found = spans.stream()
                     .filter(span ->
                             traceparent.contains(parent(span)) && span.getName().startsWith(prefix))

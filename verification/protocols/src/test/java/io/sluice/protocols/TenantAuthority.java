@@ -11,6 +11,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +38,7 @@ final class TenantAuthority {
     /** One that the account's tenant trusts. */
     static TenantAuthority of(Account account) throws Exception {
         TenantAuthority authority = new TenantAuthority(account.name());
-        Account.eventually(() -> account.admin("PUT", "/logins", authority.logins()));
+        Eventually.gets(() -> account.admin("PUT", "/logins", authority.logins()));
         return authority;
     }
 

@@ -17,6 +17,7 @@ import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.Declared;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,11 +55,11 @@ class TenantTransferIT {
     }
 
     private JsonObject admin(String method, String path, String body) {
-        return Account.eventually(() -> account.admin(method, path, body.replace('\'', '"')));
+        return Eventually.gets(() -> account.admin(method, path, body.replace('\'', '"')));
     }
 
     private SluiceClient connectToCopy() {
-        return Account.eventually(() -> SluiceClient.connect(ClientOptions.builder()
+        return Eventually.gets(() -> SluiceClient.connect(ClientOptions.builder()
                 .seeds(account.node().tcp())
                 .tenant(copy)
                 .key(account.key())
@@ -68,7 +69,7 @@ class TenantTransferIT {
     private static List<ReceivedMessage> take(Receiver receiver, int count) {
         List<ReceivedMessage> all = new ArrayList<>();
         while (all.size() < count) {
-            all.addAll(Account.eventually(() ->
+            all.addAll(Eventually.gets(() ->
                     receiver.withLeaseMs(300_000).receive(Math.min(100, count - all.size()), 1_000)));
         }
         return all;
@@ -231,7 +232,7 @@ class TenantTransferIT {
                 .contains("ends early");
 
         archives.upload(archive, copy, 201);
-        Account.eventually(() ->
+        Eventually.gets(() ->
                 archives.get("pending?tenant=" + copy).getJsonArray("pending").isEmpty());
         assertThat(archives.get("tenants/" + copy + "/groups/g/queues/work").getLong("depth"))
                 .isEqualTo(100);
@@ -252,18 +253,18 @@ class TenantTransferIT {
     private void copyDuringTransactions() throws Exception {
         int shard = admin("PUT", "/groups/far", "{'queues':[{'name':'done'}]}").getInteger("shard") == 0 ? 1 : 0;
         String move = JsonObject.of("shard", shard).encode();
-        Account.eventually(() -> admin("GET", "/groups/far", "").getInteger("shard") == shard
+        Eventually.gets(() -> admin("GET", "/groups/far", "").getInteger("shard") == shard
                 || !account.admin("POST", "/groups/far/move", move).isEmpty());
-        Account.eventually(() -> archives.get("pending?tenant=" + account.name())
+        Eventually.gets(() -> archives.get("pending?tenant=" + account.name())
                 .getJsonArray("pending")
                 .isEmpty());
         List<String> sent = IntStream.range(0, 200).mapToObj(String::valueOf).toList();
         publish("work", sent.stream().map(Message::of));
         forward(source, 1);
-        Account.eventually(() -> admin("GET", "/groups/far/queues/done", "").getLong("depth") > 0);
+        Eventually.gets(() -> admin("GET", "/groups/far/queues/done", "").getLong("depth") > 0);
 
         byte[] archive = archives.export(account.name());
-        Account.eventually(() -> archives.get("tenants?limit=1000").encode().contains(copy)
+        Eventually.gets(() -> archives.get("tenants?limit=1000").encode().contains(copy)
                 || !archives.upload(archive, copy, 201).isEmpty());
 
         try (SluiceClient client = connectToCopy()) {
@@ -273,7 +274,7 @@ class TenantTransferIT {
     }
 
     private static void forward(SluiceClient client, int prefetch) {
-        Account.eventually(() ->
+        Eventually.gets(() ->
                 client.consumer("g/work", ConsumerOptions.DEFAULT.withPrefetch(prefetch, 1 << 20), (Delivery each) -> {
                     var unused = client.transaction()
                             .ack(each)

@@ -9,6 +9,7 @@ import io.sluice.client.Publisher;
 import io.sluice.client.Receipt;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -102,9 +103,9 @@ class TracingIT {
     void joinsTheEventsOfThreeNodes(Account account) {
         shop(account);
         // A leader may change meanwhile and swallow an answer, so each attempt has a message of its own.
-        String traced = Account.eventually(() -> passThroughAllNodes(account));
+        String traced = Eventually.gets(() -> passThroughAllNodes(account));
 
-        Account.eventually(
+        Eventually.gets(
                 () -> account.admin("GET", QUEUES + "dead/trace?key=" + traced, "").getJsonArray("events").stream()
                                 .map(event -> ((JsonObject) event).getString("node"))
                                 .distinct()
@@ -141,14 +142,14 @@ class TracingIT {
     }
 
     private static SluiceClient shop(Account account) {
-        Account.eventually(() -> account.admin("PUT", "/groups/shop", """
+        Eventually.gets(() -> account.admin("PUT", "/groups/shop", """
                 {"queues": [{"name": "dead"}, {"name": "small", "maxMessages": 1},
                   {"name": "orders", "maxDeliveries": 2, "deadLetterQueue": "dead"}]}"""));
-        return Account.eventually(account::connect);
+        return Eventually.gets(account::connect);
     }
 
     private static List<String> events(Account account, String query, int count) {
-        return Account.eventually(() -> {
+        return Eventually.gets(() -> {
             JsonArray events = account.admin("GET", QUEUES + query, "").getJsonArray("events");
             if (events.size() < count) {
                 throw new IOException("so far: " + events);

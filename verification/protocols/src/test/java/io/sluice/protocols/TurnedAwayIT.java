@@ -9,6 +9,7 @@ import com.hivemq.client.mqtt.MqttClientBuilder;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.PossibleAuthenticationFailureException;
+import io.sluice.testsupport.Eventually;
 import jakarta.jms.JMSSecurityException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,14 +35,13 @@ class TurnedAwayIT {
     @Test
     @InCluster
     void clientsLeaveANodeWhoseShardsNeverAnswer(Account account) throws Exception {
-        Channel channel =
-                Account.eventually(() -> rabbit(account).newConnection().createChannel());
+        Channel channel = Eventually.gets(() -> rabbit(account).newConnection().createChannel());
         channel.queueDeclare("q", true, false, false, null);
         channel.confirmSelect();
         try (SqsClient sqs = account.sqs("amqp", account.httpPort());
                 ServerSocket next = nextNode();
                 ClientScript proton = script(account, "proton", next)) {
-            String url = Account.eventually(
+            String url = Eventually.gets(
                     () -> sqs.getQueueUrl(get -> get.queueName("q")).queueUrl());
             proton.await("connected");
             account.kill(1);

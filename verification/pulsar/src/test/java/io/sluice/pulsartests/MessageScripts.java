@@ -3,6 +3,7 @@ package io.sluice.pulsartests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.sluice.testsupport.Eventually;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -213,7 +214,7 @@ final class MessageScripts {
                     .value(null)
                     .send();
             producer.newMessage().key("new").value("1").send();
-            Script.until("the new key", () -> view.containsKey("new"));
+            Eventually.holds("the new key", () -> view.containsKey("new"));
             script.note("later", table(view));
         }
         try (TableView<String> empty = script.client

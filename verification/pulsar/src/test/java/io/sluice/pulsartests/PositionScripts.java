@@ -2,6 +2,7 @@ package io.sluice.pulsartests;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,7 +140,7 @@ final class PositionScripts {
     /** Returns a time that is clearly after all earlier messages, and before all later ones. */
     private static long pause() throws Exception {
         long betweenMs = System.currentTimeMillis() + 200;
-        Script.until("the clock", () -> System.currentTimeMillis() > betweenMs + 200);
+        Eventually.holds("the clock", () -> System.currentTimeMillis() > betweenMs + 200);
         return betweenMs;
     }
 }

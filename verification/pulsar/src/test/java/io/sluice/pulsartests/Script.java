@@ -9,11 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pulsar.client.api.Consumer;
@@ -189,13 +187,5 @@ final class Script {
             case Key_Shared -> by(Message::getKey, messages);
             case Shared -> values(messages).stream().sorted().toList();
         };
-    }
-
-    static void until(String what, Callable<Boolean> signal) throws Exception {
-        long endNs = System.nanoTime() + SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!signal.call()) {
-            assertThat(endNs - System.nanoTime()).as("time left for %s", what).isPositive();
-            LockSupport.parkNanos(MILLISECONDS.toNanos(20));
-        }
     }
 }

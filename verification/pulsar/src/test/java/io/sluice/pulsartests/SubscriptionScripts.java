@@ -3,6 +3,7 @@ package io.sluice.pulsartests;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.sluice.testsupport.Eventually;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -151,7 +152,7 @@ final class SubscriptionScripts {
                     .sendAsync());
         }
         receipts.forEach(CompletableFuture::join);
-        Script.until("all deliveries", () -> deliveries.size() >= 150);
+        Eventually.holds("all deliveries", () -> deliveries.size() >= 150);
         script.note(
                 "messages",
                 Script.ordered(

@@ -1,5 +1,6 @@
 package io.sluice.rocketmqtests;
 
+import io.sluice.testsupport.Eventually;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -124,7 +125,7 @@ final class LogScript implements BrokerScript {
 
     private void awaitStored(MessageQueue queue, int count) throws Exception {
         depths[queue.getQueueId()] += count;
-        Waits.until("the sent messages", () -> clients.puller.maxOffset(queue) >= depths[queue.getQueueId()]);
+        Eventually.holds("the sent messages", () -> clients.puller.maxOffset(queue) >= depths[queue.getQueueId()]);
         clients.note("offsets " + clients.puller.minOffset(queue) + " to " + clients.puller.maxOffset(queue));
     }
 
@@ -190,7 +191,7 @@ final class LogScript implements BrokerScript {
 
     private void mark() throws Exception {
         long markMs = System.currentTimeMillis() + 2;
-        Waits.until("the clock", () -> System.currentTimeMillis() > markMs);
+        Eventually.holds("the clock", () -> System.currentTimeMillis() > markMs);
         marksMs.add(markMs);
     }
 

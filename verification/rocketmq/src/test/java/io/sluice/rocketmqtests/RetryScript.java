@@ -1,5 +1,6 @@
 package io.sluice.rocketmqtests;
 
+import io.sluice.testsupport.Eventually;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -65,7 +66,7 @@ final class RetryScript implements BrokerScript {
         clients.awaitDepth(clients.topic, MESSAGE_COUNT);
         clients.startConsumer(this::listen);
         int expected = plans.values().stream().mapToInt(Plan::deliveryCount).sum();
-        Waits.until(expected + " deliveries", () -> deliveries.size() >= expected);
+        Eventually.holds(expected + " deliveries", () -> deliveries.size() >= expected);
         long deadCount = plans.values().stream().filter(Plan::dies).count();
         for (MessageExt dead : clients.awaitMessages(MixAll.getDLQTopic(clients.group), deadCount)) {
             clients.note("dead: " + describe(dead));

@@ -2,6 +2,7 @@ package io.sluice.rocketmqtests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.testsupport.Eventually;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,7 +72,7 @@ final class ScriptClients implements AutoCloseable {
         // Sluice gives a route early if the creation of its topic is slow.
         awaitDepth(topic, 0);
         // The client refuses SQL until a heartbeat has told it the broker's version.
-        Waits.until("the first heartbeat", () -> {
+        Eventually.holds("the first heartbeat", () -> {
             instance.updateTopicRouteInfoFromNameServer(topic);
             instance.sendHeartbeatToAllBrokerWithLock();
             return queues(topic).stream().anyMatch(queue -> hasVersion(instance, queue));
@@ -200,7 +201,7 @@ final class ScriptClients implements AutoCloseable {
 
     /** RocketMQ confirms a message before it can be pulled, and creates a dead-letter topic on first use. */
     void awaitDepth(String name, long count) throws Exception {
-        Waits.until(count + " messages in " + name, () -> {
+        Eventually.holds(count + " messages in " + name, () -> {
             try {
                 long depth = 0;
                 for (MessageQueue queue : queues(name)) {

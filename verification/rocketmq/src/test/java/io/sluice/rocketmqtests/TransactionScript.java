@@ -1,5 +1,6 @@
 package io.sluice.rocketmqtests;
 
+import io.sluice.testsupport.Eventually;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -55,7 +56,7 @@ final class TransactionScript implements BrokerScript {
         // A decision has no response, so the producer ends only when its commits have arrived.
         clients.awaitDepth(clients.topic, count(plan -> plan.commits() && !plan.staysOpen()));
         first.shutdown();
-        Waits.until("the checks", () -> checks.size() >= count(Plan::staysOpen));
+        Eventually.holds("the checks", () -> checks.size() >= count(Plan::staysOpen));
         boolean flagsStay = true;
         for (MessageExt message : clients.awaitMessages(clients.topic, count(Plan::commits))) {
             String name = ScriptClients.nameOf(message);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -18,9 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,6 @@ final class FailoverIT {
 
     private static final String GROUP = "/v1/tenants/shop/groups/jobs";
     private static final int STEP_MESSAGES = 100;
-    private static final long PAUSE_MS = 100;
 
     private final List<SqsClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -119,21 +118,20 @@ final class FailoverIT {
     }
 
     /** Returns its URL when all nodes know it. The creation waits only a second for a slow node. */
-    private String createQueue(String name, Map<String, String> attributes) throws InterruptedException {
+    private String createQueue(String name, Map<String, String> attributes) {
         String url = insist(
                         0,
                         sqs -> sqs.createQueue(
                                 request -> request.queueName(name).attributesWithStrings(attributes)))
                 .queueUrl();
-        for (int node = 0; node < clients.size(); node++) {
-            while (!knows(node, name)) {
-                Thread.sleep(PAUSE_MS);
-            }
+        for (int i = 0; i < clients.size(); i++) {
+            int node = i;
+            Eventually.holds("the queue at node " + node, () -> knows(node, name));
         }
         return url;
     }
 
-    private boolean knows(int node, String queue) throws InterruptedException {
+    private boolean knows(int node, String queue) {
         try {
             insist(node, sqs -> sqs.getQueueUrl(request -> request.queueName(queue)));
             return true;
@@ -165,17 +163,11 @@ final class FailoverIT {
     }
 
     /** Asks one node until it serves. The SDK's own retries end before an election does. */
-    private <T> T insist(int node, Function<SqsClient, T> request) throws InterruptedException {
-        while (true) {
-            try {
-                return request.apply(clients.get(node));
-            } catch (SdkClientException | SqsException e) {
-                if (isFinal(e)) {
-                    throw e;
-                }
-                Thread.sleep(PAUSE_MS);
-            }
-        }
+    private <T> T insist(int node, Function<SqsClient, T> request) {
+        return Eventually.despite(
+                failure -> failure instanceof SdkClientException
+                        || failure instanceof SqsException refused && !isFinal(refused),
+                () -> request.apply(clients.get(node)));
     }
 
     private static boolean isFinal(RuntimeException failure) {
@@ -205,7 +197,7 @@ final class FailoverIT {
             call(node, sqs -> sqs.sendMessage(request -> request.queueUrl(url).messageBody(body)));
             confirmed.add(body);
             if (starting) {
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+                Sleep.ms(1_000, "a node that starts needs the CPU");
             }
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,9 +127,7 @@ final class MoveTaskIT {
         sqs.startMessageMoveTask(
                 request -> request.sourceArn(from).destinationArn(to).maxNumberOfMessagesPerSecond(1));
         sqs.deleteQueue(request -> request.queueUrl(target));
-        while (task(from).status().equals("RUNNING")) {
-            Thread.sleep(100);
-        }
+        Eventually.passes(() -> assertThat(task(from).status()).isNotEqualTo("RUNNING"));
         assertThat(task(from).destinationArn()).isEqualTo(to);
         assertThat(task(from).failureReason()).isEqualTo("AWS.SimpleQueueService.NonExistentQueue");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Sleep;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -138,14 +139,13 @@ final class QueuesIT {
     }
 
     @Test
-    void onlyARealChangeSetsTheTimeOfTheLastChange() throws InterruptedException {
+    void onlyARealChangeSetsTheTimeOfTheLastChange() {
         Map<QueueAttributeName, String> same = Map.of(QueueAttributeName.VISIBILITY_TIMEOUT, "7");
         String url = create("repeated", Map.of());
         sqs.setQueueAttributes(request -> request.queueUrl(url).attributes(same));
         sqs.tagQueue(request -> request.queueUrl(url).tags(Map.of("team", "mail")));
         String changed = attributes(url).get(QueueAttributeName.LAST_MODIFIED_TIMESTAMP);
-        // The time is in whole seconds.
-        Thread.sleep(1_100);
+        Sleep.ms(1_100, "the time is in whole seconds");
 
         sqs.setQueueAttributes(request -> request.queueUrl(url).attributes(same));
         sqs.tagQueue(request -> request.queueUrl(url).tags(Map.of("team", "mail")));

@@ -1,11 +1,12 @@
 package io.sluice.sqs;
 
 import io.sluice.local.LocalCluster;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicInteger;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
@@ -18,8 +19,6 @@ import software.amazon.awssdk.services.sqs.SqsClientBuilder;
  * @param endpoint the HTTP port of a node
  */
 record SqsAccess(URI endpoint, String accessKeyId, String secret) {
-    private static final int MOST_REPEATS = 60;
-    private static final long PAUSE_NS = 500_000_000;
 
     /** A new tenant with the queue groups {@code jobs} and {@code other}, and a key that may do everything. */
     static SqsAccess make(LocalCluster cluster, String tenant) throws IOException {
@@ -29,17 +28,11 @@ record SqsAccess(URI endpoint, String accessKeyId, String secret) {
     /** Outlasts an election. An attempt that got 503 may have made its key, so each has a name of its own. */
     static SqsAccess make(LocalCluster cluster, String tenant, String... permissions) throws IOException {
         String keyName = "sdk" + permissions.length;
-        for (int attempt = 0; ; attempt++) {
-            try {
-                return makeOnce(cluster, tenant, attempt == 0 ? keyName : keyName + "-" + attempt, permissions);
-            } catch (IOException refused) {
-                if (attempt == MOST_REPEATS
-                        || !String.valueOf(refused.getMessage()).contains(": 503 ")) {
-                    throw refused;
-                }
-                LockSupport.parkNanos(PAUSE_NS);
-            }
-        }
+        AtomicInteger attempts = new AtomicInteger();
+        return Eventually.answered(() -> {
+            int attempt = attempts.getAndIncrement();
+            return makeOnce(cluster, tenant, attempt == 0 ? keyName : keyName + "-" + attempt, permissions);
+        });
     }
 
     private static SqsAccess makeOnce(LocalCluster cluster, String tenant, String keyName, String... permissions)

@@ -23,7 +23,7 @@ public final class Eventually {
     /** Long enough for a loaded machine. A test should pass a deadline only if that deadline is what it asserts. */
     public static final Duration DEADLINE = Duration.ofSeconds(Long.getLong("sluice.test.waitSeconds", 90));
 
-    private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Most conditions ask a node, which needs the CPU for the work that is awaited. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -110,8 +110,8 @@ public final class Eventually {
             if (isAccepted || leftNs <= 0 || Thread.currentThread().isInterrupted()) {
                 return new Outcome<>(isAccepted, result, failure, waitedNs);
             }
-            // A wait so lasts at most about a quarter longer than it must.
-            LockSupport.parkNanos(Math.min(leftNs, Math.min(MAX_PAUSE_NS, MIN_PAUSE_NS + waitedNs / 4)));
+            // The pauses grow, so that short waits end soon and long ones poll seldom.
+            LockSupport.parkNanos(Math.min(leftNs, Math.min(MAX_PAUSE_NS, MIN_PAUSE_NS + waitedNs / 2)));
         }
     }
 

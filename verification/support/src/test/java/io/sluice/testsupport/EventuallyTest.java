@@ -92,6 +92,6 @@ class EventuallyTest {
     void pausesGrow() {
         Eventually.holdsWithin(Duration.ofMillis(300), () -> attempts.incrementAndGet() < 0);
 
-        assertThat(attempts).hasValueLessThan(15);
+        assertThat(attempts).hasValueLessThan(20);
     }
 }

@@ -11,12 +11,13 @@ import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -93,7 +94,7 @@ class BalanceIT {
             });
             int burst = cluster.isStarting() ? 200 : 10;
             if (number % burst == 0) {
-                LockSupport.parkNanos(burst * 500_000L);
+                Sleep.ns(burst * 500_000L, "the pace of the load");
             }
         }
     }

@@ -9,6 +9,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;

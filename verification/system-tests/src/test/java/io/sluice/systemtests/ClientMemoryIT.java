@@ -10,6 +10,7 @@ import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.FrameType;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;

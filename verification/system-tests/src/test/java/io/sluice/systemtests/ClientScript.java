@@ -2,6 +2,7 @@ package io.sluice.systemtests;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.testsupport.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

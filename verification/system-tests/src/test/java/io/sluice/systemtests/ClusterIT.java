@@ -9,10 +9,11 @@ import io.sluice.client.Receiver;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -127,7 +128,7 @@ class ClusterIT {
         while (!stopped) {
             Traffic.publish(history, publisher, BODY_BYTES, KEYS, () -> {});
             if (cluster.isStarting() && history.publishedCount() % 200 == 0) {
-                LockSupport.parkNanos(100_000_000);
+                Sleep.ms(100, "a node that starts needs the CPU");
             }
         }
     }

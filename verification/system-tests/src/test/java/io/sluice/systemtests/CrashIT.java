@@ -7,6 +7,7 @@ import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

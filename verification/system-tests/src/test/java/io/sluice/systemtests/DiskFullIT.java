@@ -10,6 +10,7 @@ import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,6 +8,7 @@ import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,8 @@ import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
-import java.util.concurrent.TimeUnit;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -38,7 +39,7 @@ abstract class FreezeCases {
             try {
                 load.passes(2_000);
                 Load.tell("leader frozen: no confirm for " + load.takeLongestGapMs() + " ms");
-                TimeUnit.SECONDS.sleep(FROZEN_S);
+                Sleep.ms(FROZEN_S * 1_000L, "the leader stays frozen");
             } finally {
                 cluster.local().thaw(leader);
             }

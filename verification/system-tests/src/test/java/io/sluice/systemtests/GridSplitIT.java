@@ -9,6 +9,8 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +102,7 @@ class GridSplitIT {
                 for (int i = 0; i < MESSAGES; i++) {
                     var unused = publisher.publish("kept", Message.of("x"));
                 }
-                Thread.sleep(BURST_PAUSE_MS);
+                Sleep.ms(BURST_PAUSE_MS, "each burst gets its own settlement");
             }
             assertThat(publisher.awaitOutcomes(60_000)).isTrue();
         }

@@ -21,6 +21,8 @@ import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.protocol.frame.Unsubscribe;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -176,7 +178,7 @@ class HostileClientsIT {
         }
         // Each byte at its leisure: the whole frame would take far longer than the node waits for CONNECT.
         for (int at = 0; at < connect.length && trySend(clients, connect[at]); at++) {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+            Sleep.ms(PAUSE_MS, "the client is slow");
         }
         for (RawClient client : clients) {
             assertThat(client.refusal().message()).contains("CONNECT");
@@ -201,7 +203,7 @@ class HostileClientsIT {
         try (RawClient client = login()) {
             for (byte next : subscribe) {
                 client.send(new byte[] {next});
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MS / 10);
+                Sleep.ms(PAUSE_MS / 10, "the client is slow");
             }
             assertThat(client.read()).anyMatch(Subscribed.class::isInstance);
         }

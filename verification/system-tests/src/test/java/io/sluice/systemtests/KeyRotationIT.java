@@ -12,6 +12,8 @@ import io.sluice.client.SluiceException;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +22,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,7 +58,7 @@ class KeyRotationIT {
         Thread load = new Thread(() -> {
             while (publishing.get()) {
                 var unused = publisher.publish("created", Message.of("m" + published.incrementAndGet()));
-                LockSupport.parkNanos(500_000);
+                Sleep.ns(500_000, "the pace of the load");
             }
         });
         load.start();

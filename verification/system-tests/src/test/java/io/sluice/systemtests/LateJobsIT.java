@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.local.LocalCluster;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.systemtests.ClientScript.Language;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

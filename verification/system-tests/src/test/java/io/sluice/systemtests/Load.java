@@ -6,11 +6,12 @@ import io.sluice.client.Consumer;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
 import io.sluice.client.SluiceClient;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A tenant's steady traffic through a cluster, ordered by key, while nodes come and go: one producer, any number of
@@ -96,7 +97,7 @@ final class Load implements AutoCloseable {
             for (int i = 0; i < bursts * BURST; i++) {
                 Traffic.publish(history, publisher, BODY_BYTES, KEYS, this::confirmed);
             }
-            LockSupport.parkNanos(bursts * PAUSE_NS);
+            Sleep.ns(bursts * PAUSE_NS, "the pace of the load");
         }
     }
 

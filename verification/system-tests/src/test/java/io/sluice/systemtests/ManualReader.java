@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -118,15 +119,18 @@ final class ManualReader implements AutoCloseable {
     }
 
     private void check(String command, String shown) throws Exception {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
+        if (REPORT.matcher(command).matches()) {
+            Eventually.passes(() -> assertShows(command, shown));
+        } else {
+            assertShows(command, shown);
+        }
+    }
+
+    private void assertShows(String command, String shown) throws Exception {
         Cli.Ended ended = run(command);
         assumeFalse(
                 NO_TOOL.matcher(ended.err()).find(),
                 "not tested: install the program, as .ci/run does: " + ended.err());
-        while (REPORT.matcher(command).matches() && !isAsShown(ended, shown) && System.nanoTime() < deadlineNs) {
-            Thread.sleep(500);
-            ended = run(command);
-        }
         assertThat(isAsShown(ended, shown))
                 .withFailMessage(
                         "$ %s\n%s%s\nended with %d, but the page shows\n%s",

@@ -14,6 +14,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import io.sluice.systemtests.NodeProcess.Ended;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;

@@ -9,6 +9,8 @@ import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,11 +58,7 @@ final class Neighbour implements AutoCloseable {
                     history.rejected(number);
                 }
             });
-            try {
-                Thread.sleep(PAUSE_MS);
-            } catch (InterruptedException e) {
-                return;
-            }
+            Sleep.ms(PAUSE_MS, "the pace of the load");
         }
     }
 

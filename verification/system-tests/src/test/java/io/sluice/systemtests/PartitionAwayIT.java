@@ -14,6 +14,7 @@ import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Partitions;
 import io.sluice.systemtests.ClientScript.Language;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

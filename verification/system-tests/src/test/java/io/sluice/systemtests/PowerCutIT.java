@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.log.spi.CrashFiles;
 import io.sluice.queuegroups.api.QueueStats;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

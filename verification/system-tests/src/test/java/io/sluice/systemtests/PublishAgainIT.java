@@ -15,6 +15,7 @@ import io.sluice.protocol.frame.ProducerOpened;
 import io.sluice.protocol.frame.Publish;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Reject;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -8,6 +8,7 @@ import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

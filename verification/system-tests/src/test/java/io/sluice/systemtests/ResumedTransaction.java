@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
 import io.sluice.systemtests.SafeChangeTable.Change;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import java.nio.file.Path;
 import java.util.List;

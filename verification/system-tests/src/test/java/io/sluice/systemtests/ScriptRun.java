@@ -9,6 +9,7 @@ import io.sluice.systemtests.QueueScript.Action;
 import io.sluice.systemtests.QueueScript.Job;
 import io.sluice.systemtests.QueueScript.KeyHistory;
 import io.sluice.systemtests.QueueScript.Round;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.sluice.systemtests;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sluice.local.FreePorts;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

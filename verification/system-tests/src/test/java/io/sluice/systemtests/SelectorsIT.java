@@ -14,6 +14,7 @@ import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

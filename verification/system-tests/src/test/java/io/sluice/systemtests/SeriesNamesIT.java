@@ -12,6 +12,7 @@ import io.sluice.local.LocalNode;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

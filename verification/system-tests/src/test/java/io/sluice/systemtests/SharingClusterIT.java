@@ -8,6 +8,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import io.sluice.client.Delivery;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;

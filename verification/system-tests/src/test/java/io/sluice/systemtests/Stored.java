@@ -3,6 +3,7 @@ package io.sluice.systemtests;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

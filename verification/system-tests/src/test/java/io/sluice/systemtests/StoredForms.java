@@ -19,6 +19,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;

@@ -22,6 +22,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.Partitions;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

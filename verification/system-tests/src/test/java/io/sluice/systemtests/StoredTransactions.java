@@ -5,6 +5,7 @@ import static io.sluice.systemtests.StoredKafka.poll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalNode;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;

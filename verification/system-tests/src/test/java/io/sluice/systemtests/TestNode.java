@@ -7,6 +7,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

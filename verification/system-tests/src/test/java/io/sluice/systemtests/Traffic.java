@@ -7,6 +7,7 @@ import io.sluice.client.DeliveryBatch;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import java.nio.ByteBuffer;
 
 /** Numbered messages, of which a {@link History} keeps what became of each. */

@@ -13,6 +13,7 @@ import io.sluice.client.Transaction;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -8,6 +8,7 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;

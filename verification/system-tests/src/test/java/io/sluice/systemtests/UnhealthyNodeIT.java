@@ -11,6 +11,7 @@ import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNodeSpec;
 import io.sluice.local.NodeLauncher;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import java.io.File;
 import java.io.IOException;

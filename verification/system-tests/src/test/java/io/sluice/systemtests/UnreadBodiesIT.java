@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalNode;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Sleep;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -88,8 +89,7 @@ class UnreadBodiesIT {
                 client.configureBlocking(false);
                 client.write(ByteBuffer.wrap(request.getBytes(US_ASCII)));
             }
-            // Gives the node time to read, so that there is something to leave behind.
-            Thread.sleep(100);
+            Sleep.ms(100, "the node reads, so that there is something to leave behind");
         } finally {
             for (SocketChannel client : clients) {
                 client.close();

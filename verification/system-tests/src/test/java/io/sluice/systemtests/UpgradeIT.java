@@ -12,6 +12,7 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.ReleaseVersion;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;

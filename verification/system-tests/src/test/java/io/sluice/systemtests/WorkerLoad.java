@@ -11,6 +11,8 @@ import io.sluice.client.SluiceClient;
 import io.sluice.client.SluiceException;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -72,7 +73,7 @@ final class WorkerLoad implements AutoCloseable {
                     && (publishing || TestNode.held(cluster.queue(0, tenant, "orders/jobs")) > 0)) {
                 for (int i = 0; publishing && i < JOBS_PER_ROUND; i++) {
                     publishNext(publisher);
-                    LockSupport.parkNanos(slow ? SLOW_PAUSE_NS : 0);
+                    Sleep.ns(slow ? SLOW_PAUSE_NS : 0, "the pace of the load");
                 }
                 try {
                     jobs.receive(2 * JOBS_PER_ROUND, 100).forEach(job -> work(publisher, job));

@@ -39,6 +39,7 @@ import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.sluice.queuegroups.shard.stats.DroppedMessages;
 import io.sluice.queuegroups.shard.stats.NodeStats;
 import io.sluice.queuegroups.shard.stats.ShardStats;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -151,9 +152,10 @@ final class LeaderHarness implements AutoCloseable {
     /** Returns when the leader knows that all it appended was applied. */
     void awaitIdle() throws Exception {
         AtomicBoolean idle = new AtomicBoolean();
-        while (!idle.get()) {
+        Eventually.holds("an idle leader", () -> {
             run(() -> idle.set(leader.isIdle()));
-        }
+            return idle.get();
+        });
     }
 
     /** As {@link #pass}, but the gateway stays alive, and each step waits for the leader's lookups and proposals. */

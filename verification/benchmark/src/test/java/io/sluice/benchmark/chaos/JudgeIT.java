@@ -8,11 +8,11 @@ import io.sluice.client.SluiceClient;
 import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -84,7 +84,7 @@ class JudgeIT extends PlantedHistory {
     void aPipelinePassesAKillAndAResultThatIsStoredTwiceIsFound() throws Exception {
         Stage stage = stage();
         try (PipelineTraffic traffic = new PipelineTraffic(stage, admin, vertx, "red", key)) {
-            await(() -> traffic.doneCount() >= 3);
+            Eventually.holds(() -> traffic.doneCount() >= 3);
             node.kill(0);
             node.start(0);
             traffic.drain(PATIENCE_MS);
@@ -102,14 +102,8 @@ class JudgeIT extends PlantedHistory {
                         .commit()
                         .get();
             }
-            await(() -> !judge.isClean());
+            Eventually.holds(() -> !judge.isClean());
             assertThat(judge.violations()).extracting(Violation::kind).containsOnly(Violation.Kind.DOUBLED);
-        }
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(50);
         }
     }
 }

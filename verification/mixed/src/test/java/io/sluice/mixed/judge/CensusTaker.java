@@ -4,11 +4,11 @@ import io.sluice.mixed.clients.Client;
 import io.sluice.mixed.clients.KafkaClient;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Target;
 import io.sluice.mixed.run.Tenant;
 import io.sluice.protocol.Partitions;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class CensusTaker {
     private <T> @Nullable T insist(int atNode, Attempt<T> attempt) {
         node = atNode;
         AtomicReference<T> taken = new AtomicReference<>();
-        boolean answered = Patience.await(Patience.LONG, () -> {
+        boolean answered = Eventually.holdsWithin(Nodes.PATIENCE, () -> {
             try {
                 taken.set(attempt.make());
                 return true;

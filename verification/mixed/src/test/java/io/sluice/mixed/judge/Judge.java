@@ -3,16 +3,15 @@ package io.sluice.mixed.judge;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
 import io.sluice.mixed.run.Operation;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Target;
 import io.sluice.mixed.run.Tenant;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +121,7 @@ public final class Judge {
         }
         if (effect == Effect.CHANGE && last.expiresSoon()) {
             // A deletion takes the queue's counters with it, so an expiry just before it would have no witness.
-            Patience.await(IN_MOTION, () -> {
+            Eventually.holdsWithin(IN_MOTION, () -> {
                 Census former = last;
                 conclude(operation.node());
                 return last.equals(former) || !last.expiresSoon();
@@ -202,7 +201,7 @@ public final class Judge {
 
     /** Gives waiting messages a moment to arrive. Without it, their loss would count for later traffic. */
     private void awaitRest(int node) {
-        Patience.await(Duration.ofSeconds(1), () -> {
+        Eventually.holdsWithin(Duration.ofSeconds(1), () -> {
             Census now = taker.take(node);
             return now == null || now.unlisted() == 0;
         });
@@ -210,24 +209,26 @@ public final class Judge {
 
     private @Nullable Census accountedCensus(int node) {
         long startNs = System.nanoTime();
-        for (int attempt = 1; ; attempt++) {
-            Census now = unstalledCensus(node);
-            String deficit = now == null ? "" : messages.deficit(last, now);
-            if (deficit.isEmpty()) {
-                return now;
-            }
-            if (attempt > 20 && System.nanoTime() - startNs > IN_MOTION.toNanos()) {
-                throw new Finding(
-                        Finding.Rule.MESSAGES, deficit + "\nbefore: " + figures(last) + "\nafter: " + figures(now));
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * attempt));
+        AtomicInteger attempts = new AtomicInteger();
+        Census[] now = new Census[1];
+        String[] deficit = {""};
+        Eventually.holdsWithin(Eventually.DEADLINE, () -> {
+            now[0] = unstalledCensus(node);
+            deficit[0] = now[0] == null ? "" : messages.deficit(last, now[0]);
+            return deficit[0].isEmpty()
+                    || attempts.incrementAndGet() > 20 && System.nanoTime() - startNs > IN_MOTION.toNanos();
+        });
+        if (!deficit[0].isEmpty()) {
+            throw new Finding(
+                    Finding.Rule.MESSAGES, deficit[0] + "\nbefore: " + figures(last) + "\nafter: " + figures(now[0]));
         }
+        return now[0];
     }
 
     /** The end of a transaction reaches its partitions after its answer. */
     private @Nullable Census unstalledCensus(int node) {
         Census[] now = new Census[1];
-        boolean flows = Patience.await(Patience.LONG, () -> {
+        boolean flows = Eventually.holdsWithin(Nodes.PATIENCE, () -> {
             now[0] = taker.take(node);
             return now[0] == null || transactions.stalled(now[0]).isEmpty();
         });

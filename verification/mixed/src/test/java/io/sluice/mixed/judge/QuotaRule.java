@@ -3,8 +3,8 @@ package io.sluice.mixed.judge;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
 import io.sluice.mixed.run.Operation;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Tenant;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ final class QuotaRule {
     /** Waits until all nodes know the use that the census shows. */
     void awaitReport(Census census) {
         reported = QUOTAS.stream().anyMatch(quota -> census.quota(quota) < Long.MAX_VALUE)
-                && Patience.await(
+                && Eventually.holdsWithin(
                         REPORT, () -> IntStream.range(0, nodes.count()).allMatch(node -> knows(node, census)));
     }
 

@@ -3,10 +3,10 @@ package io.sluice.mixed.judge;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
 import io.sluice.mixed.run.Operation;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Target;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +67,7 @@ public final class ShareRule {
     }
 
     private void awaitCopies(int node, LinkCopy link) {
-        if (!Patience.await(Patience.LONG, () -> look(node, link).isEmpty())) {
+        if (!Eventually.holdsWithin(Nodes.PATIENCE, () -> look(node, link).isEmpty())) {
             throw new Finding(
                     Finding.Rule.SHARES,
                     "not copied: " + look(node, link) + " of " + link.source + "; " + view(node, link.source));
@@ -160,8 +160,8 @@ public final class ShareRule {
 
     /** The nodes apply a change one after the other. */
     private void awaitRevocation(Target source) {
-        Patience.await(
-                Patience.LONG,
+        Eventually.holdsWithin(
+                Nodes.PATIENCE,
                 () -> links.get(source).inDoubt
                         || IntStream.range(0, nodes.count())
                                 .noneMatch(node ->

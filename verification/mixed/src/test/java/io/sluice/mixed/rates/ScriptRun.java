@@ -16,11 +16,12 @@ import io.sluice.mixed.rates.Script.Action;
 import io.sluice.mixed.rates.Script.Means;
 import io.sluice.mixed.run.Login;
 import io.sluice.mixed.run.Nodes;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Target;
 import io.sluice.mixed.run.Tenant;
 import io.sluice.protocol.Message;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class ScriptRun {
                 if (job != null) {
                     act(worker, job);
                 } else if (means == Means.LEASES || means == Means.OFFSETS) {
-                    Thread.sleep(POLL_MS);
+                    Sleep.ms(POLL_MS, "the pace of a worker whose requests return at once");
                 }
             }
         } catch (Exception | AssertionError e) {
@@ -164,9 +165,9 @@ final class ScriptRun {
 
     /** Waits until the history has its length, and the queue has no message that could still add to it. */
     void awaitEnd() {
-        Patience.await(
+        Eventually.holdsWithin(
                 Duration.ofSeconds(90), () -> history.size() >= script.history().size());
-        if (means != Means.OFFSETS && !Patience.await(Patience.LONG, this::isEmpty)) {
+        if (means != Means.OFFSETS && !Eventually.holdsWithin(Nodes.PATIENCE, this::isEmpty)) {
             history.add("messages stay in the queue");
         }
     }

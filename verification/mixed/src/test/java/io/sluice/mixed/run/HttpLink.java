@@ -59,7 +59,7 @@ final class HttpLink {
         close();
         socket = new Socket(address.getHost(), address.getPort());
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) Patience.LONG.toMillis());
+        socket.setSoTimeout((int) Nodes.PATIENCE.toMillis());
         in = new BufferedInputStream(socket.getInputStream());
     }
 

@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
 import io.sluice.nodes.EmbeddedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes that all runs of a test share, and their HTTP ports. Each thread has its own HTTP links. */
 public final class Nodes implements AutoCloseable {
+    /** For what must happen, also on a loaded machine. */
+    public static final Duration PATIENCE = Duration.ofSeconds(40);
+
     public static final int SHARD_COUNT = 3;
 
     private final LocalCluster cluster;
@@ -87,7 +92,7 @@ public final class Nodes implements AutoCloseable {
     /** A request of the operator, which is repeated until its outcome is known. */
     public Reply insist(int node, String method, String path, @Nullable JsonObject body) {
         Reply[] last = new Reply[1];
-        boolean known = Patience.await(Patience.LONG, () -> {
+        boolean known = Eventually.holdsWithin(PATIENCE, () -> {
             last[0] = call(node, operator, method, path, body);
             return last[0].result().outcome() != Result.Outcome.UNKNOWN;
         });

@@ -2,8 +2,8 @@ package io.sluice.mixed.table;
 
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Reply;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class Cleanup {
     public Cleanup(Nodes nodes) {
         this.nodes = nodes;
         nodes.closeSockets();
-        Patience.await(Duration.ofSeconds(3), () -> held().stream().allMatch(bytes -> bytes == 0));
+        Eventually.holdsWithin(Duration.ofSeconds(3), () -> held().stream().allMatch(bytes -> bytes == 0));
         heldAtStart = held();
     }
 
@@ -51,7 +51,7 @@ public final class Cleanup {
 
     public void checkHeap() {
         nodes.closeSockets();
-        boolean back = Patience.await(Patience.LONG, () -> {
+        boolean back = Eventually.holdsWithin(Nodes.PATIENCE, () -> {
             List<Long> held = held();
             return held.size() == heldAtStart.size()
                     && IntStream.range(0, held.size()).allMatch(node -> held.get(node) <= heldAtStart.get(node));

@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sluice.mixed.judge.Judge;
 import io.sluice.mixed.judge.PermissionRule;
+import io.sluice.mixed.run.Nodes;
 import io.sluice.mixed.run.Operation;
-import io.sluice.mixed.run.Patience;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Routes;
 import io.sluice.mixed.run.Target;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -111,8 +112,8 @@ final class RouteCall {
             stage.tenant(operation).learn(result.answer());
         }
         if (reply.status() == 202
-                && !Patience.await(
-                        Patience.LONG,
+                && !Eventually.holdsWithin(
+                        Nodes.PATIENCE,
                         () -> stage.nodes.read(operation.node(), "/v1/pending").getInteger("count") == 0)) {
             return Result.of(Result.Outcome.UNKNOWN);
         }

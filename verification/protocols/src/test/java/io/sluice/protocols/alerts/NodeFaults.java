@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.util.List;
 
 /** Causes the faults of nodes. The constants are the values of the label {@code cluster}. */
@@ -29,7 +29,7 @@ final class NodeFaults {
     static void shrink(LocalCluster cluster, PrometheusServer prometheus) throws Exception {
         List<LocalNode> nodes = cluster.nodes();
         prometheus.await("count(sluice:known_nodes{cluster='" + SHRINKING + "'}) == 4");
-        Account.eventually(() -> nodes.get(0).admin("DELETE", "/v1/cluster/nodes/n4", ""));
+        Eventually.gets(() -> nodes.get(0).admin("DELETE", "/v1/cluster/nodes/n4", ""));
         prometheus.await("sluice:removed_nodes{member='n4'}");
         cluster.kill(3);
         prometheus.await("count_over_time((up{cluster='" + SHRINKING + "'} == 0)[5m:10s]) > 9");

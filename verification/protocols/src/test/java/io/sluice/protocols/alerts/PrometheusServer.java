@@ -2,6 +2,8 @@ package io.sluice.protocols.alerts;
 
 import io.sluice.local.LocalNode;
 import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** A Prometheus with the rules of {@code docs/alarms.yml}. Each cluster has its own label {@code cluster}. */
 final class PrometheusServer implements AutoCloseable {
@@ -88,9 +89,8 @@ final class PrometheusServer implements AutoCloseable {
 
     /** Waits until the query has a result. */
     void await(String promQl) {
-        Account.eventually(Duration.ofMinutes(5), () -> {
-            // Prometheus has nothing new before its next evaluation, and no signal for that.
-            TimeUnit.SECONDS.sleep(2);
+        Eventually.gets(Duration.ofMinutes(5), () -> {
+            Sleep.ms(2_000, "Prometheus has nothing new before its next evaluation");
             return !query(promQl).isEmpty();
         });
     }

@@ -7,9 +7,9 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.kafka.KafkaClients;
+import io.sluice.testsupport.Eventually;
 import jakarta.jms.Session;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -161,11 +161,7 @@ class RejectionMetricsIT {
 
     private static void await(Account account, String metric, String reason) {
         String series = "%s{reason=\"%s\",tenant=\"%s\"}".formatted(metric, reason, account.name());
-        Account.eventually(Duration.ofSeconds(20), () -> {
-            if (!account.node().admin("GET", "/metrics", "").contains(series)) {
-                throw new IOException("the node lacks " + series);
-            }
-            return true;
-        });
+        Eventually.holds(
+                series, () -> account.node().admin("GET", "/metrics", "").contains(series));
     }
 }

@@ -7,6 +7,7 @@ import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.CuttingProxy;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.eventbus.BridgeSocket.Wire;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class EventBusClientsIT {
     /** Returns the script's output. */
     private String finishWithAcks(ClientScript script, int count) throws Exception {
         script.await("done");
-        Account.eventually(
+        Eventually.gets(
                 () -> account.admin("GET", "/groups/work/queues/jobs", "").getLong("out") == count);
         return script.finish();
     }

@@ -7,6 +7,7 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.eventbus.BridgeSocket.Wire;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -25,7 +26,7 @@ class EventBusFailoverIT {
     @Test
     @InCluster
     void handlersGetEveryMessageAfterTheLeaderIsKilled(Account account) throws Exception {
-        Account.eventually(() -> account.admin("PUT", "/groups/eventbus", """
+        Eventually.gets(() -> account.admin("PUT", "/groups/eventbus", """
                 {"queues": [{"name": "jobs"}, {"name": "news", "form": "topic"}]}"""));
         int leader = account.leaderOf("eventbus");
         int port = URI.create(account.cluster().node((leader + 1) % 3).http()).getPort();

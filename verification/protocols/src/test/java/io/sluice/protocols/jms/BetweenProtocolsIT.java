@@ -18,6 +18,7 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.protocols.SpanCollector;
 import io.sluice.protocols.eventbus.BridgeSocket;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
@@ -93,7 +94,7 @@ class BetweenProtocolsIT {
         List<Seen> expected = PROTOCOLS.stream()
                 .flatMap(by -> PROTOCOLS.stream().map(from -> new Seen(by, from, BODY, "c-1", "answers", TYPE)))
                 .toList();
-        Account.eventually(() -> seen.size() >= expected.size());
+        Eventually.gets(() -> seen.size() >= expected.size());
         assertThat(seen).containsExactlyInAnyOrderElementsOf(expected);
         for (String step : List.of("publish", "wait", "deliver")) {
             assertThat(SharedNodes.SPANS.await(CONTEXT, step, expected.size()).stream()

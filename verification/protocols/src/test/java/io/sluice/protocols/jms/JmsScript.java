@@ -5,6 +5,7 @@ import static io.sluice.protocols.jms.JmsApp.send;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.CuttingProxy;
+import io.sluice.testsupport.Eventually;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -162,7 +163,7 @@ final class JmsScript implements AutoCloseable {
         int left = count;
         for (int worker = 0; worker < MOST_WORKERS && left > 2; worker++) {
             int expected = work(left);
-            Account.eventually(() -> readyCount(queue("jobs")) == expected);
+            Eventually.gets(() -> readyCount(queue("jobs")) == expected);
             left = expected;
         }
         try (MessageConsumer last = session.createConsumer(queue("jobs"))) {
@@ -247,7 +248,7 @@ final class JmsScript implements AutoCloseable {
         AtomicInteger untilFailure = new AtomicInteger(random.nextInt(4));
         try (Connection connection = connect(port, "")) {
             MessageConsumer consumer = connection.createSession().createConsumer(queue("listener"));
-            Account.eventually(() -> readyCount(queue("listener")) == 0);
+            Eventually.gets(() -> readyCount(queue("listener")) == 0);
             consumer.setMessageListener(message -> {
                 seen.add(message);
                 if (untilFailure.getAndDecrement() == 0) {

@@ -19,6 +19,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Session;
 import java.io.IOException;
@@ -84,7 +85,7 @@ class PartitionedPublishIT {
                         ConsumerOptions.DEFAULT.withAutoAck(true),
                         delivery -> got.add(Integer.valueOf(new String(delivery.body(), UTF_8))));
             }
-            Account.eventually(() -> all.stream().mapToInt(List::size).sum() >= total);
+            Eventually.gets(() -> all.stream().mapToInt(List::size).sum() >= total);
         }
         assertThat(all.stream().flatMap(List::stream).sorted().toList())
                 .isEqualTo(IntStream.range(0, total).boxed().toList());
@@ -177,7 +178,7 @@ class PartitionedPublishIT {
         List<Publisher> both = List.of(
                 client.publisher("amqp"), client.publisher("amqp", PublisherOptions.DEFAULT.withProducerName("feed")));
         var growth = CompletableFuture.runAsync(() -> List.of(2, COUNT)
-                .forEach(count -> Account.eventually(() -> {
+                .forEach(count -> Eventually.gets(() -> {
                     define(count, new JsonObject());
                     return true;
                 })));

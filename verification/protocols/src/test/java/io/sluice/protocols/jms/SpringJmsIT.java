@@ -7,6 +7,7 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -79,7 +80,7 @@ class SpringJmsIT {
     @Test
     @InCluster
     void eachOrderGetsOneBillAndScriptsContinueWhenTheirNodeAndLeaderIsKilled(Account account) throws Exception {
-        Account.eventually(() -> account.admin("PUT", "/groups/amqp", "{}"));
+        Eventually.gets(() -> account.admin("PUT", "/groups/amqp", "{}"));
         int leader = account.leaderOf("amqp");
         String nodes = IntStream.range(0, 3)
                 .mapToObj(i -> "amqp://" + Account.HOST + ":" + account.port("amqp", (leader + i) % 3))
@@ -98,7 +99,7 @@ class SpringJmsIT {
             Map<String, String> billById = new HashMap<>();
             try (AnnotationConfigApplicationContext context = listen(factory)) {
                 for (int i = 0; billById.size() < orders.length; i++) {
-                    Message bill = Account.eventually(() -> bills.receive(1000));
+                    Message bill = Eventually.gets(() -> bills.receive(1000));
                     billById.put(bill.getJMSMessageID(), bill.getBody(String.class));
                     if (i == 10) {
                         account.kill(leader);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,12 +55,12 @@ class KafkaAddressesIT {
     @InCluster
     void everyNodeIsABrokerAndTheLeaderOfAShardLeadsItsPartitions(Account account) throws Exception {
         try (Admin admin = KafkaClients.admin(account)) {
-            Account.eventually(() -> admin.describeCluster().nodes().get().stream()
+            Eventually.gets(() -> admin.describeCluster().nodes().get().stream()
                     .map(Node::port)
                     .collect(Collectors.toSet())
                     .equals(Set.of(account.port("kafka", 0), account.port("kafka", 1), account.port("kafka", 2))));
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
-            Account.eventually(() -> leader(admin).port() == account.port("kafka", account.leaderOf("kafka")));
+            Eventually.gets(() -> leader(admin).port() == account.port("kafka", account.leaderOf("kafka")));
         }
     }
 
@@ -155,7 +156,7 @@ class KafkaAddressesIT {
 
     private static List<String> read(KafkaConsumer<String, String> consumer, int count) {
         List<String> values = new ArrayList<>();
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             consumer.poll(Duration.ofMillis(100)).forEach(each -> values.add(each.value()));
             return values.size() >= count;
         });

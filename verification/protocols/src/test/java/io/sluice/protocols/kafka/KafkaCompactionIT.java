@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,7 +43,7 @@ final class KafkaCompactionIT {
             fill(account);
             assertThatThrownBy(() -> deleteBefore(admin, TABLE, 1)).hasCauseInstanceOf(PolicyViolationException.class);
         }
-        Account.eventually(
+        Eventually.gets(
                 () -> account.admin("GET", "/groups/kafka/queues/table", "").getLong("gaps", 0L) == 2);
         assertThat(readFrom(account, 0)).containsExactly("1 b=1", "3 a=2", "4 c=null");
         assertThatACopyReadsAlike(account);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ class KafkaCompressionIT {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             List<String> read = new ArrayList<>();
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 consumer.poll(Duration.ofMillis(50)).forEach(each -> read.add(each.value()));
                 return consumer.position(partition) == ALL.size();
             });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ class KafkaGroupsIT {
     }
 
     private static void awaitEvenShares(KafkaConsumer<?, ?>... members) {
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             Stream.of(members).forEach(member -> member.poll(Duration.ofMillis(10)));
             return Stream.of(members).allMatch(member -> member.assignment().size() == PARTITIONS / members.length);
         });
@@ -116,7 +117,7 @@ class KafkaGroupsIT {
         assertThat(uses(account, "u")).isEqualTo("null");
 
         reader.assign(List.of(new TopicPartition("u", 1)));
-        Account.eventually(() -> reader.poll(Duration.ofMillis(10)).isEmpty()
+        Eventually.gets(() -> reader.poll(Duration.ofMillis(10)).isEmpty()
                 && uses(account, "u").contains("is in use: last used"));
     }
 
@@ -130,7 +131,7 @@ class KafkaGroupsIT {
         first.close();
         int target = 1 - account.admin("GET", "/groups/kafka", "").getInteger("shard");
         account.admin("POST", "/groups/kafka/move", "{\"shard\":" + target + "}");
-        Account.eventually(() -> account.admin("GET", "/groups/kafka", "").getInteger("shard") == target);
+        Eventually.gets(() -> account.admin("GET", "/groups/kafka", "").getInteger("shard") == target);
         var again = member(account, "group.instance.id=a");
         awaitEvenShares(again);
         commitAndRead(again, 1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -53,7 +54,7 @@ class KafkaLagIT {
 
             String own = "/v1/tenants/" + account.name() + "/metrics";
             for (String path : List.of(own, "/metrics")) {
-                Account.eventually(() -> values(account, path, "lag").equals(List.of(7.0, 7.0, 7.0, 7.0)));
+                Eventually.gets(() -> values(account, path, "lag").equals(List.of(7.0, 7.0, 7.0, 7.0)));
                 assertThat(values(account, path, "offset")).containsOnly(3.0);
             }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -112,7 +113,7 @@ class KafkaLibrariesIT {
         try (var member =
                 KafkaClients.consumer(account, "group.id=audit", "group.protocol=consumer", "client.id=reader")) {
             member.subscribe(List.of("orders"));
-            Account.eventually(() -> member.poll(Duration.ofMillis(10)).isEmpty()
+            Eventually.gets(() -> member.poll(Duration.ofMillis(10)).isEmpty()
                     && !member.assignment().isEmpty());
             assertThat(tool(GROUPS, "--describe --all-groups"))
                     .containsPattern("billing +orders +1 +3 +10 +7 ")

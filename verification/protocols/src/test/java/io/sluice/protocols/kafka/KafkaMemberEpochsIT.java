@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class KafkaMemberEpochsIT {
             producer.send(new ProducerRecord<>("t", partition, "", count + "/" + partition))
                     .get();
         }
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             members.forEach(member -> member.poll(Duration.ofMillis(10)).forEach(each -> read.add(each.value())));
             return read.size() >= count
                     && members.stream().allMatch(member -> member.assignment().size() == PARTITIONS / members.size());

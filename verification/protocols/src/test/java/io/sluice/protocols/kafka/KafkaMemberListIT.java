@@ -6,6 +6,7 @@ import io.sluice.local.LocalNode;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -61,7 +62,7 @@ class KafkaMemberListIT {
             } else {
                 matching.subscribe(Pattern.compile("t.*"));
             }
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 Stream.of(fixed, matching).forEach(each -> each.poll(Duration.ofMillis(50)));
                 return fixed.assignment().size() == 3 && matching.assignment().size() == 3;
             });
@@ -88,7 +89,7 @@ class KafkaMemberListIT {
             assertThat(assignments(group(account.node())))
                     .isEqualTo(Map.of("kcat", Set.of(new TopicPartition("t2", 0), new TopicPartition("t2", 1))));
         }
-        Account.eventually(() -> "Empty".equals(group(account.node()).getString("state")));
+        Eventually.gets(() -> "Empty".equals(group(account.node()).getString("state")));
         assertThat(assignments(group(account.node()))).isEmpty();
     }
 

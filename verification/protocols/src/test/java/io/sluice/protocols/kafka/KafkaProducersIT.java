@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ class KafkaProducersIT {
                 .hasCauseInstanceOf(RecordTooLargeException.class)
                 .hasMessageContaining("a record of 1200024 bytes exceeds the tenant's messageBytes of 1114112");
         assertThat(sent.get(2).get().offset()).isOne();
-        Account.eventually(() -> account.admin("GET", "/events", "").encode().contains("a record for topic t exceeds"));
+        Eventually.gets(() -> account.admin("GET", "/events", "").encode().contains("a record for topic t exceeds"));
 
         // This record grows most: its key is stored with a hash, and its headers twice. Its batch has 1,048,588 bytes.
         List<Header> headers = List.of(new RecordHeader("text", new byte[16_000]), new RecordHeader("none", null));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -120,7 +121,7 @@ class KafkaProtocolChangeIT {
                     awaitEvenShares(producer);
                 }
                 GroupType type = settings.equals(classic) ? GroupType.CLASSIC : GroupType.CONSUMER;
-                Account.eventually(() -> {
+                Eventually.gets(() -> {
                     var group = admin.describeConsumerGroups(List.of("g"))
                             .all()
                             .get()
@@ -131,7 +132,7 @@ class KafkaProtocolChangeIT {
             awaitEvenShares(producer);
         }
 
-        Account.eventually(() -> read.size() >= sentCount);
+        Eventually.gets(() -> read.size() >= sentCount);
         assertThat(faults).isEmpty();
         assertThat(read).hasSize(sentCount).doesNotHaveDuplicates();
     }
@@ -149,7 +150,7 @@ class KafkaProtocolChangeIT {
     /** Writes to all partitions, until the instances have equal shares and each has read further records. */
     private void awaitEvenShares(KafkaProducer<String, String> producer) {
         instances.forEach(each -> each.readCount.set(0));
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             assertThat(faults).isEmpty();
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 var unused = producer.send(new ProducerRecord<>("t", partition, "", String.valueOf(sentCount++)));

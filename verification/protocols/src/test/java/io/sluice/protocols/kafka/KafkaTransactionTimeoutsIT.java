@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -117,9 +118,8 @@ class KafkaTransactionTimeoutsIT {
         try (Admin admin = withTopic(account);
                 var producer = begin(account, "id", 300_000)) {
             admin.deleteTopics(List.of("t")).all().get();
-            Account.eventually(
-                    () -> !account.admin("GET", "/groups", "").encode().contains("kafka~1"));
-            Account.eventually(() -> create(admin));
+            Eventually.gets(() -> !account.admin("GET", "/groups", "").encode().contains("kafka~1"));
+            Eventually.gets(() -> create(admin));
             send(producer, 1, "again");
             producer.commitTransaction();
         }
@@ -154,7 +154,7 @@ class KafkaTransactionTimeoutsIT {
     }
 
     private static void awaitTimeout(Admin admin, String id) {
-        Account.eventually(() ->
+        Eventually.gets(() ->
                 admin.describeTransactions(List.of(id)).description(id).get().state()
                         == TransactionState.COMPLETE_ABORT);
     }
@@ -164,7 +164,7 @@ class KafkaTransactionTimeoutsIT {
         try (var consumer =
                 KafkaClients.consumer(account, "isolation.level=read_committed", "auto.offset.reset=earliest")) {
             consumer.assign(PARTITIONS);
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(each -> values.add(each.value()));
                 return values.size() >= count;
             });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -35,7 +36,7 @@ class KafkaTransactionToolsIT {
                 var open = begin(account, ODD, SECOND, SECOND, OTHER)) {
             done.commitTransaction();
             var complete = new ListTransactionsOptions().filterStates(List.of(TransactionState.COMPLETE_COMMIT));
-            Account.eventually(() -> ids(admin, complete).equals(List.of("done")));
+            Eventually.gets(() -> ids(admin, complete).equals(List.of("done")));
 
             var described = admin.describeTransactions(List.of(ODD, "none"));
             var shown = described.description(ODD).get();
@@ -100,7 +101,7 @@ class KafkaTransactionToolsIT {
             assertThatThrownBy(() -> account.admin("PATCH", stream, "{\"form\":\"topic\"}"))
                     .hasMessageContaining("is unfinished");
             String series = "sluice_transactions_open{tenant=\"" + account.name() + "\"} 2";
-            Account.eventually(() -> account.node().admin("GET", "/metrics", "").contains(series));
+            Eventually.gets(() -> account.node().admin("GET", "/metrics", "").contains(series));
 
             JsonObject choice = JsonObject.of("id", ODD, "instance", "1-1-1");
             assertThatThrownBy(() -> account.admin("POST", list + "/abort", choice.encode()))
@@ -113,8 +114,8 @@ class KafkaTransactionToolsIT {
             assertThat(account.admin("GET", "/audit", "").encode()).containsOnlyOnce("abort transaction");
 
             young.commitTransaction();
-            Account.eventually(() -> account.admin("GET", list, "").getInteger("total") == 0);
-            Account.eventually(() -> !account.admin("GET", stream, "").encode().contains("stableOffset"));
+            Eventually.gets(() -> account.admin("GET", list, "").getInteger("total") == 0);
+            Eventually.gets(() -> !account.admin("GET", stream, "").encode().contains("stableOffset"));
             assertThat(account.admin("GET", stream, "").getInteger("depth")).isOne();
         }
     }
@@ -130,10 +131,10 @@ class KafkaTransactionToolsIT {
                     .get();
             producer.abortTransaction();
         }
-        Account.eventually(() -> account.admin("GET", stream, "").getLong("abortedBytes", 0L) > 60_000);
+        Eventually.gets(() -> account.admin("GET", stream, "").getLong("abortedBytes", 0L) > 60_000);
 
         account.admin("PATCH", "", "{\"limits\":{\"storageBytes\":100000}}");
-        Account.eventually(() -> !account.admin("GET", stream, "").containsKey("abortedBytes"));
+        Eventually.gets(() -> !account.admin("GET", stream, "").containsKey("abortedBytes"));
         assertThat(account.admin("GET", stream, "").getInteger("depth")).isOne();
     }
 

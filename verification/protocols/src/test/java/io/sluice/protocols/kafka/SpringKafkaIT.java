@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,15 +72,15 @@ class SpringKafkaIT {
         values.subList(0, 20)
                 .forEach(value -> template.send("orders", value, value).join());
         listen("orders", record -> received.add(record.value()));
-        Account.eventually(() -> received.size() >= 20);
+        Eventually.gets(() -> received.size() >= 20);
 
         listen("orders", record -> received.add(record.value()));
-        Account.eventually(() -> containers.stream()
+        Eventually.gets(() -> containers.stream()
                 .allMatch(each -> each.getAssignedPartitions().size() == 2));
         values.subList(20, 40)
                 .forEach(value -> template.send("orders", value, value).join());
 
-        Account.eventually(() -> received.size() >= 40);
+        Eventually.gets(() -> received.size() >= 40);
         assertThat(received).containsExactlyInAnyOrderElementsOf(values);
     }
 
@@ -97,7 +98,7 @@ class SpringKafkaIT {
             }
         });
 
-        Account.eventually(() -> received.contains("good") && !dead.isEmpty());
+        Eventually.gets(() -> received.contains("good") && !dead.isEmpty());
         assertThat(received).containsExactly("bad", "bad", "good");
         assertThat(dead).extracting(ConsumerRecord::value).containsExactly("bad");
         assertThat(dead.get(0)
@@ -136,7 +137,7 @@ class SpringKafkaIT {
         containers.get(0).start();
         listen("bills", record -> received.add(record.value()));
 
-        Account.eventually(() -> received.contains("c"));
+        Eventually.gets(() -> received.contains("c"));
         assertThat(received).containsExactly("a", "b", "c");
         assertThat(failed).isTrue();
         try (Admin admin = Admin.create(settings)) {

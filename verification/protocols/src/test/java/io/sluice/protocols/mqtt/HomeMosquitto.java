@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sluice.local.FreePorts;
 import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
@@ -45,7 +46,7 @@ final class HomeMosquitto implements AutoCloseable {
 
     void start() throws IOException {
         process = command.start();
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             new Socket(Account.HOST, port).close();
             return true;
         });

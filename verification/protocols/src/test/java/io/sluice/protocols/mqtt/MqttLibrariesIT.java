@@ -18,6 +18,7 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedNodes.class)
 final class MqttLibrariesIT {
     private static final int COUNT = 100;
-    private static final int MOST_REPEATS = 60;
-    private static final long PAUSE_MS = 500;
+
     private static final List<Integer> ALL = IntStream.range(0, COUNT).boxed().toList();
 
     private static Mqtt5ClientBuilder hive(Account account, int port) {
@@ -46,7 +46,7 @@ final class MqttLibrariesIT {
     }
 
     private static void limit(Account account, String limits) {
-        Account.eventually(() -> account.admin("PUT", "", "{\"plan\":\"unlimited\",\"limits\":" + limits + "}"));
+        Eventually.gets(() -> account.admin("PUT", "", "{\"plan\":\"unlimited\",\"limits\":" + limits + "}"));
     }
 
     private static void limitRate(Account account, int perSecond) {
@@ -54,7 +54,7 @@ final class MqttLibrariesIT {
     }
 
     private static void awaitAll(List<Integer> received) {
-        Account.eventually(() -> received.containsAll(ALL));
+        Eventually.gets(() -> received.containsAll(ALL));
         assertThat(received).isEqualTo(ALL);
     }
 
@@ -162,18 +162,10 @@ final class MqttLibrariesIT {
     }
 
     /** The tool ends if its CONNECT is refused, as it is during an election. It has taken no message then. */
-    private static String subscribeInCluster(Account account, int port, String arguments) throws Exception {
-        for (int attempt = 0; ; attempt++) {
-            try {
-                return mosquitto(account, "sub", port, arguments);
-            } catch (AssertionError failed) {
-                if (attempt == MOST_REPEATS
-                        || !String.valueOf(failed.getMessage()).contains("broker unavailable")) {
-                    throw failed;
-                }
-                Thread.sleep(PAUSE_MS);
-            }
-        }
+    private static String subscribeInCluster(Account account, int port, String arguments) {
+        return Eventually.despite(
+                failure -> String.valueOf(failure.getMessage()).contains("broker unavailable"),
+                () -> mosquitto(account, "sub", port, arguments));
     }
 
     @Test
@@ -196,7 +188,7 @@ final class MqttLibrariesIT {
     @Test
     @InCluster
     void allClientsGetEachMessageOnceWhenTheirNodeIsKilled(Account account) throws Exception {
-        Account.eventually(() -> account.admin(
+        Eventually.gets(() -> account.admin(
                 "PUT",
                 "/groups/mqtt",
                 "{\"form\":\"topic\",\"queues\":[{\"name\":\"topics\",\"keySyntax\":\"mqtt\"}]}"));
@@ -226,7 +218,7 @@ final class MqttLibrariesIT {
             python.tell("go");
             paho.publish(COUNT);
             publishAll(hive);
-            Account.eventually(() -> received.size() > 5);
+            Eventually.gets(() -> received.size() > 5);
             account.kill(doomed);
 
             awaitAll(received);

@@ -2,12 +2,12 @@ package io.sluice.protocols.pulsar;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
-import java.time.Duration;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -48,7 +47,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedNodes.class)
 final class PulsarClusterIT {
     private static final String TOPIC = "orders";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /** The producer stays so close to the slowest subscription, so that a slow machine gets no more work. */
     private static final int MAX_LEAD = 1_500;
@@ -153,10 +151,9 @@ final class PulsarClusterIT {
 
     private void await(Predicate<History> goal) {
         for (History history : histories) {
-            assertThatCode(() -> Account.eventually(
-                            PATIENCE, () -> goal.test(new History(history.type(), List.copyOf(history.events())))))
-                    .as("the progress of %s", history.type())
-                    .doesNotThrowAnyException();
+            Eventually.holds(
+                    "the progress of " + history.type(),
+                    () -> goal.test(new History(history.type(), List.copyOf(history.events()))));
         }
     }
 
@@ -176,7 +173,7 @@ final class PulsarClusterIT {
         AtomicInteger failedCount = new AtomicInteger();
         while (producing && !Thread.currentThread().isInterrupted()) {
             if (highest.values().stream().anyMatch(got -> sentCount.get() - failedCount.get() - got > MAX_LEAD)) {
-                LockSupport.parkNanos(MILLISECONDS.toNanos(60));
+                Sleep.ms(60, "the load stays close to its slowest consumer");
                 continue;
             }
             int number = sentCount.getAndIncrement();
@@ -192,7 +189,7 @@ final class PulsarClusterIT {
                         }
                     }));
             if (number % 25 == 24) {
-                LockSupport.parkNanos(MILLISECONDS.toNanos(60));
+                Sleep.ms(60, "the pace of the load");
             }
         }
         for (CompletableFuture<?> receipt : receipts) {

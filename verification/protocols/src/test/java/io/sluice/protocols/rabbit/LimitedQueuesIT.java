@@ -7,6 +7,7 @@ import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
@@ -28,14 +29,14 @@ final class LimitedQueuesIT {
 
     private static void limit(Account account, String scope, Object value) {
         JsonObject rule = JsonObject.of("scope", scope, "limit", "publish.bytesPerSecond", "value", value);
-        Account.eventually(() -> account.admin(
+        Eventually.gets(() -> account.admin(
                 "PATCH",
                 "/limit-rules",
                 JsonObject.of("limitRules", List.of(rule)).encode()));
     }
 
     private static void makeQueues(Account account) {
-        Account.eventually(
+        Eventually.gets(
                 () -> account.admin("PUT", "/groups/amqp", "{\"queues\":[{\"name\":\"slow\"},{\"name\":\"fast\"}]}")
                         .getString("status")
                         .equals("ready"));
@@ -47,16 +48,16 @@ final class LimitedQueuesIT {
     }
 
     private static void awaitReached(Account account, String scope) {
-        Account.eventually(() ->
+        Eventually.gets(() ->
                 account.admin("GET", "/events?kind=rate-reached", "").encode().contains(scope));
     }
 
     private static void oneOfThreePassesUntilTheRuleEnds(Account account) throws IOException {
-        Account.eventually(() -> depth(account, "fast") == 1 && depth(account, "slow") > 0);
+        Eventually.gets(() -> depth(account, "fast") == 1 && depth(account, "slow") > 0);
         awaitReached(account, SLOW);
         assertThat(depth(account, "slow")).isEqualTo(1);
         limit(account, SLOW, "unlimited");
-        Account.eventually(() -> depth(account, "slow") == 3);
+        Eventually.gets(() -> depth(account, "slow") == 3);
     }
 
     @Test
@@ -82,7 +83,7 @@ final class LimitedQueuesIT {
         assertThat(confirms.get(1)).isNotDone();
         limit(account, SLOW, 1_000_000);
         confirms.forEach(confirm -> assertThat(confirm).succeedsWithin(Duration.ofMillis(JavaRabbit.WAIT_MS)));
-        Account.eventually(() -> depth(account, "slow") == confirms.size());
+        Eventually.gets(() -> depth(account, "slow") == confirms.size());
     }
 
     @Test

@@ -9,6 +9,7 @@ import com.rabbitmq.client.impl.LongStringHelper;
 import com.rabbitmq.client.impl.Method;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -174,7 +175,7 @@ final class RabbitFramesIT {
     @Test
     void aClientThatFallsSilentInAFrameGetsHeartbeatsAndThenAReason(Account account) throws IOException {
         // A stall within the handshake is a silence too, and ends the connection.
-        try (Raw raw = Account.eventually(() -> new Raw(account, 1))) {
+        try (Raw raw = Eventually.gets(() -> new Raw(account, 1))) {
             raw.hex("01 0001 00000100 0032");
             assertThat(raw.in.readLong()).isEqualTo(0x0800_0000_0000_00CEL);
             assertThat(raw.await(AMQP.Connection.Close.class).getReplyText()).contains("heartbeats");

@@ -19,6 +19,7 @@ import io.sluice.protocol.Message;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.NodeTls;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -325,7 +326,7 @@ final class RabbitJavaClientIT {
         assertThat(rabbit.refusal(other -> other.basicPublish("", "q", null, new byte[500_000])))
                 .isEqualTo(406);
         channel.confirmSelect();
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             channel.basicPublish("", "q", null, new byte[1500]);
             return !channel.waitForConfirms(WAIT_MS);
         });

@@ -8,6 +8,7 @@ import com.rabbitmq.client.Channel;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ class RabbitLimitsIT {
             }
             JavaRabbit.send(channel, "log", "3", "4", "5");
 
-            Account.eventually(() -> seen.size() == firstByOffset.size());
+            Eventually.gets(() -> seen.size() == firstByOffset.size());
             assertThat(seen).isEqualTo(firstByOffset);
         }
     }

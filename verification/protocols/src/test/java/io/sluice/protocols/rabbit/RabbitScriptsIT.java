@@ -6,6 +6,7 @@ import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -29,8 +30,7 @@ class RabbitScriptsIT {
     void worksWithItsDefaults(String client, Account account) throws Exception {
         account.admin("PATCH", "", JsonObject.of("plan", "standard").encode());
         assertThat(start(account, client, "features").finish()).contains("passed");
-        Account.eventually(
-                () -> account.admin("GET", "/groups/amqp/presences", "").getInteger("total") == 0);
+        Eventually.gets(() -> account.admin("GET", "/groups/amqp/presences", "").getInteger("total") == 0);
     }
 
     @ParameterizedTest
@@ -52,7 +52,7 @@ class RabbitScriptsIT {
     @Test
     @InCluster
     void allContinueWhenTheirNodeAndLeaderIsKilled(Account account) throws Exception {
-        Account.eventually(() -> account.admin("PUT", "/groups/amqp", "{}"));
+        Eventually.gets(() -> account.admin("PUT", "/groups/amqp", "{}"));
         String leader = Integer.toString(account.leaderOf("amqp"));
         try (ClientScript amqplib = start(account, "amqplib", "failover");
                 ClientScript pika = start(account, "pika", "failover", leader);

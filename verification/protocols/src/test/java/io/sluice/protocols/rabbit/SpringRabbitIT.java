@@ -6,6 +6,7 @@ import com.rabbitmq.client.Channel;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -132,7 +133,7 @@ final class SpringRabbitIT {
     @InCluster
     void clientsContinueAndLoseNothingWhenTheLeaderIsKilled(Account account) throws Exception {
         try (JavaRabbit rabbit = new JavaRabbit(account)) {
-            Account.eventually(() -> rabbit.channel().queueDeclare("q", true, false, false, null));
+            Eventually.gets(() -> rabbit.channel().queueDeclare("q", true, false, false, null));
             rabbit.close();
             int leader = account.leaderOf("amqp");
             int other = (leader + 1) % 3;
@@ -141,12 +142,12 @@ final class SpringRabbitIT {
                     account.cluster().node(leader).address("amqp") + ","
                             + account.cluster().node(other).address("amqp"));
             rabbit.factory.setPort(account.port("amqp", other));
-            Channel consumer = Account.eventually(rabbit::channel);
+            Channel consumer = Eventually.gets(rabbit::channel);
             Set<String> received = ConcurrentHashMap.newKeySet();
             consumer.basicConsume("q", (tag, delivery) -> received.add(JavaRabbit.text(delivery)), tag -> {});
             for (int batch = 0; batch < 5; batch++) {
                 String prefix = batch + "/";
-                Account.eventually(() -> {
+                Eventually.gets(() -> {
                     Channel channel = rabbit.channel();
                     channel.confirmSelect();
                     // The result of waitForConfirms can miss the last nack. A listener hears it in time.
@@ -161,10 +162,10 @@ final class SpringRabbitIT {
                     return channel.waitForConfirms(JavaRabbit.WAIT_MS) && !nacked.get();
                 });
             }
-            Account.eventually(() -> received.size() == 1_000);
-            assertThat(Account.eventually(() -> template.convertSendAndReceive("rpc", "ping")))
+            Eventually.gets(() -> received.size() == 1_000);
+            assertThat(Eventually.gets(() -> template.convertSendAndReceive("rpc", "ping")))
                     .isEqualTo("PING");
-            Account.eventually(() -> {
+            Eventually.gets(() -> {
                 template.convertAndSend("events", "order.created", "after");
                 return listeners.events.poll(1, TimeUnit.SECONDS);
             });

@@ -8,6 +8,7 @@ import io.sluice.protocols.ClientScript;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.NodeTls;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class RocketMqApplicationsIT {
             account.kill(leader);
             for (ClientScript application : applications) {
                 int before = lines(application, "confirmed ").size();
-                Account.eventually(() -> lines(application, "confirmed ").size() >= before + 100);
+                Eventually.gets(() -> lines(application, "confirmed ").size() >= before + 100);
             }
             tell(applications, "stop", "stopped");
             for (ClientScript application : applications) {
@@ -130,7 +131,7 @@ final class RocketMqApplicationsIT {
     private static void assertConsumedInOrder(ClientScript application) throws IOException {
         List<String> confirmed = lines(application, "confirmed ");
         try {
-            Account.eventually(
+            Eventually.gets(
                     CATCH_UP, () -> Set.copyOf(lines(application, "consumed ")).containsAll(confirmed));
         } finally {
             assertThat(lines(application, "consumed ")).containsAll(confirmed);

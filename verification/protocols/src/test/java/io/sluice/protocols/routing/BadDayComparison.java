@@ -31,7 +31,7 @@ final class BadDayComparison implements AutoCloseable {
     private String attempt(Step step, BadDayScript one) {
         try {
             return step.on(one);
-        } catch (Exception e) {
+        } catch (Exception | AssertionError e) {
             differs = true;
             return e.getCause() == null ? e.toString() : e + ": " + e.getCause();
         }

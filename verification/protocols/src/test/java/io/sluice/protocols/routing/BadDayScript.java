@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.GetResponse;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +31,6 @@ import java.util.stream.Stream;
  */
 final class BadDayScript implements AutoCloseable {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(Long.getLong("sluice.test.patienceSeconds", 60));
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** The queues that are tried. Each also has a dead-letter exchange, and a sibling that gets every message. */
     enum Kind {
@@ -295,25 +295,28 @@ final class BadDayScript implements AutoCloseable {
     private String outcome() throws Exception {
         List<String> delivered = new ArrayList<>();
         List<String> dead = new ArrayList<>();
-        long startNs = System.nanoTime();
-        while (true) {
+        String[] seen = {""};
+        boolean ended = Eventually.holdsWithin(Duration.ofNanos(PATIENCE_NS), () -> {
             workers.forEach(worker -> worker.collect().forEach(got -> delivered.add(note(got))));
             drain(queue + ".dead").forEach(got -> dead.add(note(got)));
             int heldCount =
                     workers.stream().mapToInt(worker -> worker.held.size()).sum();
             AMQP.Queue.DeclareOk now = channel.queueDeclarePassive(queue);
-            String seen =
+            seen[0] =
                     " -> " + delivered + (dead.isEmpty() ? "" : ", dead " + dead) + ", ready " + now.getMessageCount();
             if (now.getMessageCount() + heldCount + dead.size() == liveCount
                     && (now.getMessageCount() == 0 || workers.stream().noneMatch(ScriptedWorker::hasRoom))) {
                 liveCount -= dead.size();
                 readyCount = now.getMessageCount();
-                return seen;
-            } else if (System.nanoTime() - startNs > PATIENCE_NS) {
-                throw new IOException("stuck" + seen + ", held " + heldCount + " of " + liveCount);
+                return true;
             }
-            LockSupport.parkNanos(POLL_NS);
+            seen[0] += ", held " + heldCount + " of " + liveCount;
+            return false;
+        });
+        if (!ended) {
+            throw new IOException("stuck" + seen[0]);
         }
+        return seen[0];
     }
 
     private static List<String> bodies(List<GetResponse> messages) {

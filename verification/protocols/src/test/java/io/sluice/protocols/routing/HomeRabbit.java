@@ -4,14 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.FreePorts;
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** The RabbitMQ of {@code build/tools.sh}, with its management API and its shovel. */
 final class HomeRabbit implements AutoCloseable {
@@ -42,12 +41,11 @@ final class HomeRabbit implements AutoCloseable {
 
     Vhost newVhost() throws Exception {
         Vhost vhost = new Vhost("v" + ++vhostCount, "test", "test", ports.get(0), ports.get(3));
-        while (!Files.readString(Path.of("target", "rabbitmq.log")).contains("completed with")) {
-            assertThat(process.waitFor(100, TimeUnit.MILLISECONDS))
-                    .as("RabbitMQ has ended")
-                    .isFalse();
-        }
-        Account.eventually(() -> vhost.call("PUT", "vhosts/VHOST", "{}").statusCode() < 300);
+        Eventually.holds("the start of RabbitMQ", () -> {
+            assertThat(process.isAlive()).as("RabbitMQ runs").isTrue();
+            return Files.readString(Path.of("target", "rabbitmq.log")).contains("completed with");
+        });
+        Eventually.gets(() -> vhost.call("PUT", "vhosts/VHOST", "{}").statusCode() < 300);
         vhost.put("permissions/VHOST/test", JsonObject.of("configure", ".*", "write", ".*", "read", ".*"));
         return vhost;
     }

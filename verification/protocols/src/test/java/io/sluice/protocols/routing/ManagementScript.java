@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -52,7 +52,7 @@ record ManagementScript(Vhost vhost) {
                  'items':[{'name':'jobs-b', 'messages':0, 'arguments':{'x-expires':3600000}}, {'messages':5}]}""");
         expect(search + "jobs&page_size=1", "{'page_count':2, 'items':[{'name':'jobs-b'}]}");
         expect(search + "nothing", "{'page_count':0, 'items':[]}");
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             channel.basicPublish("", "jobs-b", null, new byte[1]);
             channel.basicGet("jobs-b", true);
             JsonObject stats = ((JsonObject) get("queues/VHOST/jobs-b")).getJsonObject("message_stats");
@@ -133,7 +133,7 @@ record ManagementScript(Vhost vhost) {
 
     /** Waits, since RabbitMQ gathers its figures at intervals. */
     private void expect(String path, String fields) {
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             Object answer = get(path);
             if (!has(answer, json(fields))) {
                 throw new IOException(vhost.uri(path) + " lacks " + fields + ": " + answer);

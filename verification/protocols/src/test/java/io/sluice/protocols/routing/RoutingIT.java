@@ -13,6 +13,7 @@ import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -119,7 +120,7 @@ class RoutingIT {
                         new AMQP.BasicProperties.Builder().headers(headers).build(),
                         new byte[1]);
             }
-            GetResponse got = Account.eventually(() -> channel.basicGet(queue, true));
+            GetResponse got = Eventually.gets(() -> channel.basicGet(queue, true));
             assertThat(got.getEnvelope().getExchange()).isEqualTo("later");
             assertThat(got.getProps().getHeaders())
                     .containsEntry("x-delay", -100)
@@ -220,7 +221,7 @@ class RoutingIT {
                     "POST",
                     "/groups/amqp/policies",
                     policy.put("definition", JsonObject.of("expires", 1)).encode());
-            Account.eventually(() -> !account.admin("GET", "/groups/amqp/local-queues", "")
+            Eventually.gets(() -> !account.admin("GET", "/groups/amqp/local-queues", "")
                     .encode()
                     .contains("tmp@host"));
         }
@@ -259,7 +260,7 @@ class RoutingIT {
                             .getJsonArray("bindings"))
                     .hasSize(50);
         }
-        Account.eventually(() -> account.admin("GET", "/groups/amqp/bindings", "")
+        Eventually.gets(() -> account.admin("GET", "/groups/amqp/bindings", "")
                 .getJsonArray("bindings")
                 .isEmpty());
     }
@@ -291,20 +292,20 @@ class RoutingIT {
             publish(channel, "amq.direct", "to0", count);
         }
         account.killLeaderOf("amqp");
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             try (Connection connection = connect(account)) {
                 return connection.createChannel().messageCount("q" + hops) >= count;
             }
         });
         for (LocalNode node : account.cluster().nodes()) {
-            Account.eventually(() -> !node.alive()
+            Eventually.gets(() -> !node.alive()
                     || node.admin("GET", "/v1/tenants/" + account.name() + "/groups/amqp/bindings", "")
                             .contains("to6"));
         }
         try (Connection connection = connect(account)) {
             Channel channel = connection.createChannel();
             for (int i = 0; i < count; i++) {
-                GetResponse got = Account.eventually(() -> channel.basicGet("q" + hops, true));
+                GetResponse got = Eventually.gets(() -> channel.basicGet("q" + hops, true));
                 assertThat(ByteBuffer.wrap(got.getBody()).getInt()).isEqualTo(i);
                 assertThat((List<?>) got.getProps().getHeaders().get("x-death")).hasSize(hops);
             }

@@ -7,6 +7,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +136,7 @@ class SameAsRabbitIT {
         factory.setUri(url);
         factory.setAutomaticRecoveryEnabled(false);
         factory.setChannelRpcTimeout(60_000);
-        return Account.eventually(factory::newConnection);
+        return Eventually.gets(factory::newConnection);
     }
 
     private static void compare(long seed, Connection theirs, Connection ours, List<String> differences)

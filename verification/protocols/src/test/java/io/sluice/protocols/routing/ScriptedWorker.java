@@ -4,7 +4,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class ScriptedWorker {
         ConnectionFactory factory = vhost.factory();
         factory.setSocketConfigurator(factory.getSocketConfigurator().andThen(opened -> socket = opened));
         this.queue = queue;
-        this.channel = Account.<Connection>eventually(factory::newConnection).createChannel();
+        this.channel = Eventually.<Connection>gets(factory::newConnection).createChannel();
     }
 
     void consume(int count) throws IOException {

@@ -5,7 +5,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -271,7 +271,7 @@ final class SeededScript {
     }
 
     private GetResponse await(String queue) {
-        return Account.eventually(() -> channel.basicGet(queue, false));
+        return Eventually.gets(() -> channel.basicGet(queue, false));
     }
 
     private void retry() throws Exception {

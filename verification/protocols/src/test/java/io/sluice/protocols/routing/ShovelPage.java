@@ -8,6 +8,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,13 +57,13 @@ final class ShovelPage {
             withQueue(ours).basicConsume("orders", true, (tag, delivery) -> arrived.add(delivery), tag -> {});
 
             run("set_parameter");
-            Account.eventually(() -> !arrived.isEmpty());
+            Eventually.gets(() -> !arrived.isEmpty());
             publishUpTo((BACKLOG_COUNT + ALL_COUNT) / 2, publisher);
             closeShovelConnection();
             publishUpTo(ALL_COUNT, publisher);
 
-            Account.eventually(() -> bodies(arrived).contains("m" + (ALL_COUNT - 1)));
-            Account.eventually(() -> run("list_queues").contains("orders\t0"));
+            Eventually.gets(() -> bodies(arrived).contains("m" + (ALL_COUNT - 1)));
+            Eventually.gets(() -> run("list_queues").contains("orders\t0"));
             run("clear_parameter");
             assertThat(bodies(arrived))
                     .isEqualTo(
@@ -108,7 +109,7 @@ final class ShovelPage {
     }
 
     private void closeShovelConnection() {
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             JsonObject shovel = account.admin("GET", "/connections?find=shovel", "")
                     .getJsonArray("connections")
                     .getJsonObject(0);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -48,7 +49,7 @@ record Vhost(String name, String user, String password, int amqpPort, int httpPo
     }
 
     Connection connect() {
-        return Account.eventually(factory()::newConnection);
+        return Eventually.gets(factory()::newConnection);
     }
 
     /** @param path below {@code /api/}; {@code VHOST} stands for this one */

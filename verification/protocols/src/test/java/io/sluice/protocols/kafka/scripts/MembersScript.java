@@ -2,7 +2,7 @@ package io.sluice.protocols.kafka.scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +142,7 @@ final class MembersScript implements BrokerScript {
         notes.add(member.name + " changes its subscription");
         member.revision++;
         member.beginJoin();
-        Account.eventually(() -> !describe().groupState().equals("Stable"));
+        Eventually.gets(() -> !describe().groupState().equals("Stable"));
     }
 
     /** A static member also restarts, which fences its former self. */
@@ -247,7 +247,7 @@ final class MembersScript implements BrokerScript {
     }
 
     private void awaitRebalance() {
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             DescribedGroup now = describe();
             return now.groupState().equals("PreparingRebalance")
                     && now.members().size() == members.size();

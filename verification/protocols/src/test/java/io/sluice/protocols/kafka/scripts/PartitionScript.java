@@ -2,7 +2,7 @@ package io.sluice.protocols.kafka.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -343,7 +343,7 @@ final class PartitionScript implements BrokerScript {
         write(writer);
         long end = search(0, LATEST);
         broker.alter(topic, OpType.SET, "retention.ms", "1").get();
-        Account.eventually(() -> list(0, EARLIEST).offset() == end);
+        Eventually.gets(() -> list(0, EARLIEST).offset() == end);
         read(0, end - 1);
         read(0, end);
         search(0, 0);
@@ -356,7 +356,7 @@ final class PartitionScript implements BrokerScript {
     private void makeAgain() throws Exception {
         long end = search(0, LATEST);
         broker.delete(topic);
-        Account.eventually(() -> list(0, LATEST).errorCode() != 0);
+        Eventually.gets(() -> list(0, LATEST).errorCode() != 0);
         read(0, end);
         broker.make(topic, PARTITIONS);
         read(0, end);

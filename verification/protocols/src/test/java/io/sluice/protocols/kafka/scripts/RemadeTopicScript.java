@@ -1,6 +1,6 @@
 package io.sluice.protocols.kafka.scripts;
 
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -47,7 +47,7 @@ final class RemadeTopicScript implements BrokerScript {
                 producer.send(new ProducerRecord<>(partition.topic(), text + i)).get();
             }
         }
-        Account.eventually(() -> {
+        Eventually.gets(() -> {
             consumer.poll(Duration.ofMillis(100)).forEach(each -> notes.add(each.value()));
             return notes.contains(text + count);
         });

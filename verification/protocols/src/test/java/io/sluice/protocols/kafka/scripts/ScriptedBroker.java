@@ -2,6 +2,7 @@ package io.sluice.protocols.kafka.scripts;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.kafka.KafkaClients;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ record ScriptedBroker(int port, String token, Properties settings, Admin admin) 
 
     /** @param patience Kafka needs over a minute to start while the system tests fill the cores */
     void awaitCoordinator(Duration patience) {
-        Account.eventually(
+        Eventually.gets(
                 patience, () -> admin.listConsumerGroupOffsets("none").all().get());
     }
 
@@ -51,7 +52,7 @@ record ScriptedBroker(int port, String token, Properties settings, Admin admin) 
                 .get();
         for (int i = 0; i < partitions; i++) {
             TopicPartition partition = new TopicPartition(topic, i);
-            Account.eventually(() -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+            Eventually.gets(() -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
                     .all()
                     .get());
         }
@@ -59,7 +60,7 @@ record ScriptedBroker(int port, String token, Properties settings, Admin admin) 
 
     void delete(String topic) throws Exception {
         admin.deleteTopics(List.of(topic)).all().get();
-        Account.eventually(() -> !admin.listTopics().names().get().contains(topic));
+        Eventually.gets(() -> !admin.listTopics().names().get().contains(topic));
     }
 
     KafkaFuture<Void> alter(String topic, OpType how, String name, String value) {

@@ -3,6 +3,7 @@ package io.sluice.protocols.kafka.scripts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -88,7 +89,7 @@ final class ScriptedLink implements AutoCloseable {
 
     /** Asks again while the broker is not ready, as clients do. */
     AbstractResponse ask(ApiMessage request) {
-        return Account.eventually(() -> {
+        return Eventually.gets(() -> {
             try {
                 send(request);
                 AbstractResponse answer = answer();

@@ -1,6 +1,6 @@
 package io.sluice.protocols.kafka.scripts;
 
-import io.sluice.protocols.Account;
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ final class TransactionScript implements BrokerScript {
                 TopicPartition partition = new TopicPartition(topic, index);
                 consumer.assign(List.of(partition));
                 consumer.seek(partition, 0);
-                Account.eventually(() -> {
+                Eventually.gets(() -> {
                     consumer.poll(Duration.ofMillis(100))
                             .forEach(each -> notes.add(level + ": " + partition + " has " + each.value()));
                     return notes.contains(level + ": " + partition + " has last");
