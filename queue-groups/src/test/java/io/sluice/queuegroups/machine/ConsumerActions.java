@@ -234,8 +234,10 @@ final class ConsumerActions {
                 .filter(run -> run.queueId() == queueId)
                 .map(run -> new MessageRange(run.index(), run.firstOrdinal(), run.count()))
                 .toList();
-        return new Action(new RelocateCommand(queueId, moves, Messages.read(s.bodies, moves))
+        Action action = new Action(new RelocateCommand(queueId, moves, Messages.read(s.bodies, moves))
                 .forGroup(Simulation.TENANT, Simulation.GROUP));
+        action.relocatedQueueId = queueId;
+        return action;
     }
 
     /** A command cut short: it must be refused and change nothing. */

@@ -11,17 +11,26 @@ import static io.sluice.queuegroups.machine.Harness.publish;
 import static io.sluice.queuegroups.machine.Harness.requeue;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.MessageRange;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.RelocateCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.Messages.Spec;
+import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What random seeds of the simulation found, each as the shortest history that shows it. */
 class FoundBySimulationTest {
@@ -99,6 +108,33 @@ class FoundBySimulationTest {
         assertThat(h.stats(10).ready()).isEqualTo(5);
         h.apply(h.settle(1, epoch, 1, ack(1, 10)));
         assertThat(h.machine.groups().quarantinedIndex(GROUP)).isZero();
+    }
+
+    /** Released formats cannot be repaired, so {@link UnsavedShares} allows the simulation this one difference. */
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 2", "3, 1", FormatVersion.NEWEST + ", 1"})
+    void onlyBeforeFormat3ARelocationSplitsALeaseOfATopicDifferentlyAfterARestore(int version, int leaseCount) {
+        h.apply(new RaiseVersionCommand(version).forShard());
+        h.queue(10, QueueOptions.DEFAULT.with(Map.of("form", "topic")));
+        int producer = h.openProducer(100);
+        h.apply(h.subscribe(1, 10, 3, new SubscriptionSpec("whole", "#", true)));
+        h.apply(h.subscribe(2, 10, 1, new SubscriptionSpec("part", "#", false)));
+        h.apply(publish(100, producer, 1, false, 10, plain(1, 3)));
+        List<MessageRange> moves = List.of(new MessageRange(h.index, 0, 3));
+        // The boundary after the first message outlives the lease that caused it.
+        h.apply(new UnsubscribeCommand().from(TENANT, GROUP, ORIGIN, 2));
+        ShardMachine restored = h.restored();
+
+        h.apply(new RelocateCommand(10, moves, Messages.read(h.log, moves)).forGroup(TENANT, GROUP));
+        restored.apply(h.index, h.log.get(h.index), Effects.DROP);
+
+        assertThat(unsettledRuns(h.machine)).isEqualTo(leaseCount);
+        assertThat(unsettledRuns(restored)).isEqualTo(1);
+        assertThat(restored.stateHash() == h.machine.stateHash()).isEqualTo(leaseCount == 1);
+    }
+
+    private static long unsettledRuns(ShardMachine machine) {
+        return machine.ledgers().usage(TENANT).unsettledRuns();
     }
 
     @Test

@@ -63,6 +63,7 @@ final class Simulation {
     private Shard other;
     private final EndedLeases leases = new EndedLeases();
     private final EndedTimes times = new EndedTimes();
+    private final UnsavedShares shares = new UnsavedShares();
     private List<Action> running = List.of();
     private int current;
     /** By the machine that told them: a group may go to another one and back. */
@@ -185,18 +186,22 @@ final class Simulation {
         assertThat(writer.tryAdd(command)).isTrue();
         model.nowMs = Math.max(machine.timeMs(), model.nowMs);
         List<Effect> effects = new ArrayList<>();
-        apply(writer.finish(model.nowMs), (group, origin, effect) -> effects.add(effect));
+        apply(writer.finish(model.nowMs), List.of(), (group, origin, effect) -> effects.add(effect));
         return effects;
     }
 
-    private void apply(ByteBuffer filled, Effects effects) {
+    private void apply(ByteBuffer filled, List<Long> relocatedTopicIds, Effects effects) {
         ByteBuffer entry = ByteBuffer.allocate(filled.remaining()).put(filled).flip();
         bodies.put(++index, entry);
         history.add(entry);
-        machine.apply(index, entry, effects);
+        shares.onLeader(machine, entry, relocatedTopicIds, () -> machine.apply(index, entry, effects));
         assertThat(machine.groups().quarantineCause(GROUP)).isNull();
         machine.verify();
         told.computeIfAbsent(machine, ToldChanges::new).verify(1 + (int) (index % 5));
+        replica = shares.onReplica(replica, entry, source(history), () -> replicate(entry));
+    }
+
+    private void replicate(ByteBuffer entry) {
         Runnable replicate = () -> replica.apply(index, entry, Effects.DROP);
         if (index % 4 == 0) {
             // Of the replica, since a look at a queue would copy it and hide that a change does not.
@@ -220,7 +225,11 @@ final class Simulation {
         running = actions;
         current = -1;
         ModelTopic.everyQueue(model).forEach(queue -> queue.timePassed(model.nowMs));
-        apply(writer.finish(leaderMs), this::effect);
+        List<Long> relocatedTopicIds = actions.stream()
+                .map(action -> action.relocatedQueueId)
+                .filter(model.topics::containsKey)
+                .toList();
+        apply(writer.finish(leaderMs), relocatedTopicIds, this::effect);
         ModelTopic.everyQueue(model).forEach(queue -> queue.timePassed(model.nowMs));
         assertThat(current).as("commands applied").isEqualTo(actions.size());
         checkStats();
@@ -366,10 +375,16 @@ final class Simulation {
             Snapshot snapshot = snapshots.get(random.nextInt(snapshots.size()));
             fresh = ShardMachine.restore(Harness.join(snapshot), source(history));
         }
-        for (long i = fresh.appliedIndex() + 1; i <= index; i++) {
-            fresh.apply(i, history.get((int) i - 1), Effects.DROP);
+        while (fresh.appliedIndex() < index) {
+            fresh = replayNext(fresh);
         }
         return fresh;
+    }
+
+    private ShardMachine replayNext(ShardMachine behind) {
+        long next = behind.appliedIndex() + 1;
+        ByteBuffer entry = history.get((int) next - 1);
+        return shares.onReplica(behind, entry, source(history), () -> behind.apply(next, entry, Effects.DROP));
     }
 
     void compareReplica() {
