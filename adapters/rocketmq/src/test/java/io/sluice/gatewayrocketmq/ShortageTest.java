@@ -8,6 +8,7 @@ import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.Verdict;
+import io.sluice.testsupport.ReachableHeap;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
@@ -210,27 +211,15 @@ class ShortageTest {
             rig.node.shards.hold();
         }
         String padding = "padding=" + "x".repeat(200_000);
-        long before = liveBytes();
+        long before = ReachableHeap.bytes(rig, client);
         int last = 0;
         for (int i = 0; i < 100; i++) {
             last = client.begin(code, "m", field, padding, "queueOffset=1", "suspendTimeoutMillis=15000");
         }
 
-        assertThat(liveBytes() - before).isLessThan(5_000_000);
+        assertThat(ReachableHeap.bytes(rig, client) - before).isLessThan(5_000_000);
         assertThat(client.response(last)).isNull();
         assertThat(client.socket.isReadByNode()).isTrue();
-    }
-
-    /** The serial collector removes old garbage only at every fourth run. */
-    private static long liveBytes() {
-        return IntStream.range(0, 4)
-                .mapToLong(run -> {
-                    System.gc();
-                    return Runtime.getRuntime().totalMemory()
-                            - Runtime.getRuntime().freeMemory();
-                })
-                .min()
-                .orElseThrow();
     }
 
     @Test

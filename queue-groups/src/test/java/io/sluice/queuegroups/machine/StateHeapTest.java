@@ -52,12 +52,10 @@ import io.sluice.queuegroups.shard.RecordingMeters;
 import io.sluice.queuegroups.shard.stats.DroppedMessages;
 import io.sluice.queuegroups.shard.stats.NodeStats;
 import io.sluice.queuegroups.shard.stats.ShardStats;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
+import io.sluice.testsupport.ReachableHeap;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import org.assertj.core.data.Percentage;
@@ -74,9 +72,6 @@ final class StateHeapTest {
     private static final Map<String, ?> STATE = Map.of("form", "state");
     private static final Map<String, ?> STREAM = Map.of("form", "stream");
     private static final Map<String, ?> MQTT = Map.of("form", "topic", "keySyntax", "mqtt");
-
-    /** Keeps the state of the case before, which could otherwise be collected between two measurements. */
-    private static final AtomicReference<StateHeapTest> PREVIOUS = new AtomicReference<>();
 
     private final Harness h = new Harness();
     private final HeapAccount account = HeapAccount.unlimited();
@@ -252,7 +247,7 @@ final class StateHeapTest {
             String name, int count, Map<String, ?> options, ObjIntConsumer<StateHeapTest> make) {
         h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
         define(QUEUE, options);
-        // The first one loads classes.
+        // The first one also creates what all of them share.
         make.accept(this, 100);
         long chargedBefore = charged();
         long liveBefore = liveBytes();
@@ -263,7 +258,6 @@ final class StateHeapTest {
         }
         double charged = (double) (charged() - chargedBefore) / count;
         double live = (double) (liveBytes() - liveBefore) / count;
-        PREVIOUS.set(this);
         assertThat(charged).as("bytes for each " + name).isCloseTo(live, Percentage.withPercentage(30));
         stats.forget();
         assertThat(account.usedBytes()).isZero();
@@ -277,19 +271,8 @@ final class StateHeapTest {
         return account.heldBytes(TENANT);
     }
 
-    /** The serial collector removes all garbage only at every fourth run. */
-    private static long liveBytes() {
-        long min = Long.MAX_VALUE;
-        for (int run = 0; run < 4; run++) {
-            System.gc();
-            // The present usage would include the allocation buffers that threads have taken since the collection.
-            long usedBytes = ManagementFactory.getMemoryPoolMXBeans().stream()
-                    .filter(pool -> pool.getType() == MemoryType.HEAP)
-                    .mapToLong(pool -> pool.getCollectionUsage().getUsed())
-                    .sum();
-            min = Math.min(min, usedBytes);
-        }
-        return min;
+    private long liveBytes() {
+        return ReachableHeap.bytes(this);
     }
 
     private void apply(long sender, Payload payload) {

@@ -3,7 +3,6 @@ package io.sluice.queuegroups.shard.leader;
 import static io.sluice.queuegroups.shard.leader.GuardedShard.TENANT;
 import static io.sluice.queuegroups.shard.leader.GuardedShard.WORK;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,6 +22,7 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.sessionstate.StoredMqttSession;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.testsupport.ReachableHeap;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,6 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Repeats each type of command with its largest fields until it is refused, and measures the heap that it took. */
 final class CommandHeapTest {
     private static final int MAX_REPEATS = 20_000;
-    /** What the rest of the JVM may allocate or free between two measurements. */
-    private static final int NOISE_BYTES = 96 << 10;
+    /** A small state may be charged too much. For example, each list of a topic pays for the runs that they share. */
+    private static final int OVERCHARGE_BYTES = 96 << 10;
 
     /** Why no client can fill the heap by repeating commands of that type; null if it needs a case. */
     private static @Nullable String excuse(CommandType type) {
@@ -94,14 +93,6 @@ final class CommandHeapTest {
         return LargestCommands.all();
     }
 
-    /** What earlier test classes left must not be freed amid a measurement. A failed allocation clears their caches. */
-    @BeforeAll
-    static void clearSoftReferences() {
-        int length = Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES);
-        assertThatThrownBy(() -> assertThat(new long[length]).isEmpty()).isInstanceOf(OutOfMemoryError.class);
-        var unused = liveBytes(8);
-    }
-
     @Test
     void eachTypeIsCoveredOrExcused() {
         assertThat(growths().map(LargestCommands.Growth::type).distinct())
@@ -121,30 +112,14 @@ final class CommandHeapTest {
         assertThat(shard.refusal).isNull();
         assertThat(shard.types).contains(growth.type());
         long chargedBefore = shard.count();
-        long liveBefore = liveBytes(4);
+        long liveBefore = ReachableHeap.bytes(shard);
         repeatUntilRefused(shard, growth.repeat());
         double charged = (double) (shard.count() - chargedBefore);
-        double live = (double) (liveBytes(1) - liveBefore);
-        if (charged < 0.8 * live) {
-            // One collection may have left garbage.
-            live = (double) (liveBytes(4) - liveBefore);
-        }
+        double live = (double) (ReachableHeap.bytes(shard) - liveBefore);
         assertThat(charged)
                 .as("the charge for %.0f live bytes", live)
-                .isBetween(0.8 * (live - NOISE_BYTES), 1.4 * (live + NOISE_BYTES));
+                .isBetween(0.8 * live, 1.4 * (live + OVERCHARGE_BYTES));
         shard.machine.verify();
-    }
-
-    /** The serial collector removes old garbage, such as the previous case, only at every fourth run. */
-    private static long liveBytes(int runCount) {
-        long minBytes = Long.MAX_VALUE;
-        for (int run = 0; run < runCount; run++) {
-            System.gc();
-            minBytes = Math.min(
-                    minBytes,
-                    Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
-        }
-        return minBytes;
     }
 
     private static void repeatUntilRefused(GuardedShard shard, ObjIntConsumer<GuardedShard> repeat) {
