@@ -119,11 +119,7 @@ final class ClosedConnectionTest {
     }
 
     private String leader() throws Exception {
-        ReplicaGroup.await(() -> logs.values().stream().anyMatch(ReplicatedLog::isLeader));
-        return logs.keySet().stream()
-                .filter(id -> logs.get(id).isLeader())
-                .findFirst()
-                .orElseThrow();
+        return Elections.awaitLeader(logs.keySet(), logs::get);
     }
 
     private void append(int count) throws Exception {

@@ -160,18 +160,7 @@ final class LoopbackNodes implements AutoCloseable {
     }
 
     String leader() throws InterruptedException {
-        await("a leader", () -> logs.values().stream().anyMatch(ReplicatedLog::isLeader));
-        return logs.entrySet().stream()
-                .filter(entry -> entry.getValue().isLeader())
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseGet(() -> {
-                    try {
-                        return leader();
-                    } catch (InterruptedException e) {
-                        throw new IllegalStateException(e);
-                    }
-                });
+        return Elections.awaitLeader(logs.entrySet(), Map.Entry::getValue).getKey();
     }
 
     String follower() throws InterruptedException {
@@ -180,6 +169,10 @@ final class LoopbackNodes implements AutoCloseable {
                 .filter(id -> !id.equals(leader))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    void handOver(String id) {
+        Elections.handOver(() -> log(leader()), log(id));
     }
 
     /** Appends until confirmed. */

@@ -164,8 +164,9 @@ final class LostReplicaTest {
         nodes.wipe(lost);
         nodes.start(lost, true).get(30, SECONDS);
         LoopbackNodes.await("the end of the join", () -> !nodes.isJoining(lost));
-        assertThat(nodes.log(nodes.leader()).membership().newest().voters())
-                .anyMatch(member -> member.node().equals(lost) && member.incarnation() > 1);
+        LogConfiguration newest =
+                Elections.outlast(() -> nodes.log(nodes.leader()).membership().newest());
+        assertThat(newest.voters()).anyMatch(member -> member.node().equals(lost) && member.incarnation() > 1);
     }
 
     @Test

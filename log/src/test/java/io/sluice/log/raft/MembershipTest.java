@@ -2,6 +2,7 @@ package io.sluice.log.raft;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.sluice.log.api.LogConfiguration;
 import io.sluice.log.api.LogMember;
@@ -9,6 +10,7 @@ import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.MembershipException;
 import io.sluice.log.api.MembershipException.Reason;
+import io.sluice.testsupport.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +64,13 @@ final class MembershipTest {
             assertThat(e.getCause()).isInstanceOf(MembershipException.class);
             return ((MembershipException) e.getCause()).reason();
         }
+    }
+
+    /** Returns the reason that is left after elections. */
+    private Reason refusalToRemove(String id) {
+        Throwable failure = catchThrowable(() -> remove(id));
+        assertThat(failure).hasCauseInstanceOf(MembershipException.class);
+        return ((MembershipException) failure.getCause()).reason();
     }
 
     private void promote(LogMember learner) throws Exception {
@@ -134,12 +143,8 @@ final class MembershipTest {
         }
         LoopbackNodes.await("a vote for n4", () -> hasVote("n4"));
         remove("n3");
-        if (!nodes.leader().equals("n4")) {
-            Elections.outlast(() ->
-                    membership().transferLeadership("n4").toCompletableFuture().get(60, SECONDS));
-        }
-        LoopbackNodes.await("n4 leads", () -> nodes.log("n4").isLeader());
         List.of("n1", "n2").forEach(id -> nodes.machine(id).mayLead = false);
+        nodes.handOver("n4");
 
         nodes.start("n3", false, 3).get(30, SECONDS);
 
@@ -161,8 +166,11 @@ final class MembershipTest {
         nodes.stop(dead);
         String other = nodes.follower();
         // Until the leader has missed it for longer than an election takes, it counts as there.
-        Thread.sleep(2_500);
-        assertThat(refusal(membership().remove(other))).isEqualTo(Reason.WOULD_LOSE_MAJORITY);
+        Eventually.holds(dead + " is missed", () -> {
+            List<String> answering = membership().answering();
+            return answering.contains(other) && !answering.contains(dead);
+        });
+        assertThat(refusalToRemove(other)).isEqualTo(Reason.WOULD_LOSE_MAJORITY);
         remove(dead);
         nodes.append("two are left");
         assertThat(configuration().voters()).hasSize(2);
@@ -174,17 +182,18 @@ final class MembershipTest {
         for (int i = 0; i < 50; i++) {
             nodes.append("before " + i);
         }
-        Elections.outlast(() ->
-                membership().transferLeadership(target).toCompletableFuture().get(60, SECONDS));
+        nodes.handOver(target);
         nodes.append("after");
-        LoopbackNodes.await("the target leads", () -> nodes.log(target).isLeader());
         LoopbackNodes.await("the target has all", () -> nodes.applied(target).contains("after"));
         assertThat(nodes.applied(target)).contains("first", "before 0", "before 49", "after");
     }
 
     @Test
     void changesNothingOnAFollower() throws Exception {
-        LogMembership follower = nodes.log(nodes.follower()).membership();
+        nodes.stop("n3");
+        nodes.stillStarting.add("n3");
+        nodes.startAll("n3");
+        LogMembership follower = nodes.log("n3").membership();
         assertThat(refusal(follower.remove("n1"))).isEqualTo(Reason.NOT_LEADER);
         assertThat(refusal(follower.addLearner(new LogMember("n4", 7)))).isEqualTo(Reason.NOT_LEADER);
         assertThat(refusal(follower.transferLeadership("n1"))).isEqualTo(Reason.NOT_LEADER);

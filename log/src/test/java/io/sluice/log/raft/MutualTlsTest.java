@@ -119,8 +119,7 @@ final class MutualTlsTest {
     }
 
     private ReplicatedLog leader() throws InterruptedException {
-        await(() -> logs.stream().anyMatch(ReplicatedLog::isLeader));
-        return logs.stream().filter(ReplicatedLog::isLeader).findFirst().orElseThrow();
+        return Elections.awaitLeader(logs, log -> log);
     }
 
     /** The two go on without the third, which gets nothing. */

@@ -86,11 +86,8 @@ final class ReplicaGroup implements AutoCloseable {
     }
 
     String leaderId() throws Exception {
-        await(() -> running.values().stream().anyMatch(replica -> replica.log().isLeader()));
-        return running.keySet().stream()
-                .filter(id -> running.get(id).log().isLeader())
-                .findFirst()
-                .orElseGet(() -> running.keySet().iterator().next());
+        return Elections.awaitLeader(running.entrySet(), each -> each.getValue().log())
+                .getKey();
     }
 
     Replica leader() throws Exception {

@@ -10,6 +10,7 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -50,6 +51,10 @@ final class ThreeNodesTest {
     }
 
     private void startMember(String id) throws IOException {
+        startMember(id, new ListMachine());
+    }
+
+    private void startMember(String id, ListMachine machine) throws IOException {
         int port = Integer.parseInt(peers.get(id.charAt(1) - '1').split(":")[1]);
         LogNodeOptions options = LogNodeOptions.of(
                         id,
@@ -60,8 +65,18 @@ final class ThreeNodesTest {
                         SingleNodeTest.settings(256 << 10))
                 .withPeers(peers);
         LogNode node = LogNodes.start(options, new NoMeters(), (name, cause) -> fatal.add(cause));
-        ListMachine machine = new ListMachine();
         members.put(id, new Member(node, node.open("shard-0", machine), machine));
+    }
+
+    /** Returns a member that no election makes the leader. Only a restart rules out that it is a candidate already. */
+    private Member restartAsFollower(String id, List<String> confirmed) throws Exception {
+        awaitEverywhere(confirmed);
+        members.remove(id).node().close();
+        ListMachine machine = new ListMachine();
+        machine.mayLead = false;
+        startMember(id, machine);
+        awaitEverywhere(confirmed);
+        return members.get(id);
     }
 
     @AfterEach
@@ -70,11 +85,7 @@ final class ThreeNodesTest {
     }
 
     private Member leader() throws InterruptedException {
-        await(() -> members.values().stream().anyMatch(member -> member.log().isLeader()));
-        return members.values().stream()
-                .filter(member -> member.log().isLeader())
-                .findFirst()
-                .orElseThrow();
+        return Elections.awaitLeader(members.values(), Member::log);
     }
 
     private static void await(BooleanSupplier condition) throws InterruptedException {
@@ -118,13 +129,15 @@ final class ThreeNodesTest {
                 (id, member) -> member.log().onWrite((tookNs, bytes) -> writtenBytes.merge(id, bytes, Long::sum)));
         append("one", 10_000);
 
-        ReplicatedLog log = leader().log();
-        long index = log.status().lastIndex();
+        long index = leader().log().status().lastIndex();
         for (String id : members.keySet()) {
             await(() -> writtenBytes.getOrDefault(id, 0L) >= 10_000);
-            await(() -> id.equals(log.leader()) || log.storedIndex(id) >= index);
+            Eventually.holds("the leader knows what " + id + " has stored", () -> {
+                ReplicatedLog log = leader().log();
+                return id.equals(log.leader()) || log.storedIndex(id) >= index;
+            });
         }
-        assertThat(log.storedIndex("n4")).isZero();
+        assertThat(leader().log().storedIndex("n4")).isZero();
     }
 
     @Test
@@ -136,7 +149,7 @@ final class ThreeNodesTest {
                 append(text, i % 5 == 0 ? 60_000 : 0);
                 confirmed.add(text);
             }
-            String stopped = leader().log().leader();
+            String stopped = leader().log().membership().self().node();
             Member gone = members.remove(stopped);
             gone.node().close();
             append("without " + stopped + " in round " + round, 0);
@@ -152,11 +165,7 @@ final class ThreeNodesTest {
     void aFollowerWhoseMachineIsBehindTakesNoMoreEntriesUntilItCatchesUp() throws Exception {
         List<String> confirmed = new ArrayList<>(List.of("first"));
         append("first", 0);
-        awaitEverywhere(confirmed);
-        Member slow = members.values().stream()
-                .filter(member -> !member.log().isLeader())
-                .findFirst()
-                .orElseThrow();
+        Member slow = restartAsFollower("n3", confirmed);
         slow.machine().mayApply = new CompletableFuture<>();
         try {
             for (int i = 0; i < 700; i++) {
@@ -174,19 +183,18 @@ final class ThreeNodesTest {
     @Test
     void refusesAppendsOnAFollowerAndNamesTheLeader() throws Exception {
         append("first", 0);
-        Member leader = leader();
-        Member follower = members.values().stream()
-                .filter(member -> !member.equals(leader))
-                .findFirst()
-                .orElseThrow();
-        await(() -> follower.log().leader().equals(leader.log().leader()));
-        assertThatThrownBy(() -> follower.log()
-                        .append(ByteBuffer.allocate(1))
-                        .toCompletableFuture()
-                        .join())
-                .isInstanceOf(CompletionException.class)
-                .hasCauseInstanceOf(NotLeaderException.class)
-                .hasMessageContaining(leader.log().leader());
+        ReplicatedLog follower = restartAsFollower("n3", List.of("first")).log();
+        // During an election, a follower knows no leader.
+        Eventually.passes(() -> {
+            String leader = leader().log().membership().self().node();
+            assertThatThrownBy(() -> follower.append(ByteBuffer.allocate(1))
+                            .toCompletableFuture()
+                            .join())
+                    .isInstanceOf(CompletionException.class)
+                    .hasCauseInstanceOf(NotLeaderException.class)
+                    .hasMessageContaining(leader);
+        });
+        awaitEverywhere(List.of("first"));
     }
 
     @Test
