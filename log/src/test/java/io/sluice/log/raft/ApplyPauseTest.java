@@ -2,6 +2,7 @@ package io.sluice.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.testsupport.Eventually;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,9 +15,7 @@ class ApplyPauseTest {
         pause.begin();
         Thread applier = new Thread(pause::pass);
         applier.start();
-        while (applier.isAlive() && applier.getState() != Thread.State.TIMED_WAITING) {
-            applier.join(1);
-        }
+        Eventually.holds(() -> !applier.isAlive() || applier.getState() == Thread.State.TIMED_WAITING);
 
         assertThat(applier.isAlive()).isTrue();
         assertThat(pause.end()).isTrue();

@@ -6,9 +6,11 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,9 +82,8 @@ final class CatchUpBenchmark {
         long start = System.nanoTime();
         start(data, away, bySnapshot);
         double opened = (System.nanoTime() - start) / 1e9;
-        while (running.get(away).log().status().appliedIndex() < last) {
-            Thread.sleep(10);
-        }
+        Eventually.gets(
+                Duration.ofHours(1), () -> running.get(away).log().status().appliedIndex() >= last);
         return String.format(
                 "%.1f s, %.1f s of them to open; written to two in %.1f s",
                 (System.nanoTime() - start) / 1e9, opened, writeSeconds);
@@ -102,15 +103,11 @@ final class CatchUpBenchmark {
                 1, 32 << 20, 2, 1 << 20, 256 << 10, 2, 32 << 20, 1L << 40, 1L << 40, 1L << 30, 30, 1 << 20, 0, 3);
     }
 
-    private Replica leader() throws InterruptedException {
-        while (true) {
-            for (Replica replica : running.values()) {
-                if (replica.log().isLeader()) {
-                    return replica;
-                }
-            }
-            Thread.sleep(10);
-        }
+    private Replica leader() {
+        return Eventually.gets(() -> running.values().stream()
+                .filter(replica -> replica.log().isLeader())
+                .findFirst()
+                .orElse(null));
     }
 
     private static void append(Replica leader, int entries, int messagesPerEntry) throws InterruptedException {

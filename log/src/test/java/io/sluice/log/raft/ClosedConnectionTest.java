@@ -8,6 +8,7 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.spi.FileLayer;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
 import java.io.IOException;
@@ -142,20 +143,20 @@ final class ClosedConnectionTest {
                 .filter(id -> !id.equals(leader))
                 .findFirst()
                 .orElseThrow();
-        ReplicaGroup.await(() -> applied(follower).equals(written));
+        Eventually.holds(() -> applied(follower).equals(written));
         CountDownLatch stall = new CountDownLatch(1);
         disks.get(follower).stall = stall;
         append(3);
         int before = relays.get(follower).passedCount();
         relays.get(follower).closeAll();
-        ReplicaGroup.await(() -> relays.get(follower).passedCount() > before);
+        Eventually.holds(() -> relays.get(follower).passedCount() > before);
         append(3);
         stall.countDown();
         for (int i = 0; i < 60; i++) {
             append(1);
-            ReplicaGroup.await(() -> applied(follower).equals(written));
+            Eventually.holds(() -> applied(follower).equals(written));
         }
-        ReplicaGroup.await(() -> logs.get(leader).leader().equals(leader()));
+        Eventually.holds(() -> logs.get(leader).leader().equals(leader()));
         assertThat(applied(follower)).isEqualTo(written);
     }
 }

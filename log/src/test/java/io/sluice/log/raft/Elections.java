@@ -15,25 +15,13 @@ import java.util.function.Function;
 
 /** On a busy machine a log may elect a leader at any time. */
 final class Elections {
-    private static final int MAX_REPEATS = 100;
-
-    /** A deposed leader refuses at once, but counts as leader until its apply thread has heard of it. */
-    private static final int RETRY_MS = 200;
 
     private Elections() {}
 
     /** Repeats a request that a change of leader or members made fail. It must look for the leader each time. */
-    static <T> T outlast(Callable<T> request) throws Exception {
-        for (int attempt = 0; ; attempt++) {
-            try {
-                return request.call();
-            } catch (ExecutionException | MembershipException e) {
-                if (attempt == MAX_REPEATS || !isTemporary(e instanceof ExecutionException ? e.getCause() : e)) {
-                    throw e;
-                }
-                Thread.sleep(RETRY_MS);
-            }
-        }
+    static <T> T outlast(Callable<T> request) {
+        return Eventually.despite(
+                failure -> isTemporary(failure instanceof ExecutionException ? failure.getCause() : failure), request);
     }
 
     /** Returns a replica that has just led. A second look after a wait could find that it has stepped down. */

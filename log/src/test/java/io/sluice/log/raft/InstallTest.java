@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import io.sluice.log.LogVerifier;
 import io.sluice.log.api.LogReport;
 import io.sluice.log.api.Loggers;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -52,8 +53,7 @@ final class InstallTest {
             group.append("pin", 40_000, 24);
             for (String id : group.running.keySet()) {
                 String each = id;
-                ReplicaGroup.await(
-                        () -> group.running.get(each).machine().applied.size() >= group.written.size());
+                Eventually.holds(() -> group.running.get(each).machine().applied.size() >= group.written.size());
                 group.snapshot(id);
             }
             group.append("filler", 40_000, 4);
@@ -97,13 +97,13 @@ final class InstallTest {
     void aReplicaCountsAsCatchingUpOnlyWhileItAnswersAndIsBehind() throws Exception {
         try (ReplicaGroup group = new ReplicaGroup(folder, ReplicaGroup.settings(MANY, MANY, 600_000))) {
             String away = leaveBehind(group);
-            ReplicaGroup.await(() -> !group.leader().log().hasReplicaCatchingUp());
+            Eventually.holds(() -> !group.leader().log().hasReplicaCatchingUp());
             group.start(away);
-            ReplicaGroup.await(() -> group.leader().log().hasReplicaCatchingUp());
+            Eventually.holds(() -> group.leader().log().hasReplicaCatchingUp());
             group.assertWhole(away);
             // On an idle log, every replica ends with the newest snapshot's entry.
             group.snapshot(group.leaderId());
-            ReplicaGroup.await(() -> !group.leader().log().hasReplicaCatchingUp());
+            Eventually.holds(() -> !group.leader().log().hasReplicaCatchingUp());
         }
     }
 
@@ -113,9 +113,9 @@ final class InstallTest {
             String away = leaveBehind(group);
             group.start(away);
             Path temp = group.folder(away).resolve("snapshots/temp/segments");
-            ReplicaGroup.await(() -> count(temp) >= 3);
+            Eventually.holds(() -> count(temp) >= 3);
             Path killed = folder.resolve("killed");
-            ReplicaGroup.await(() -> copiesWhole(folder.resolve(away), killed));
+            Eventually.holds(() -> copiesWhole(folder.resolve(away), killed));
             group.stop(away);
             swap(killed, folder.resolve(away));
             Set<Object> had = keys(temp);
@@ -147,7 +147,7 @@ final class InstallTest {
             long term = leader.ledTerm;
             group.start(away);
             Path temp = group.folder(away).resolve("snapshots/temp");
-            ReplicaGroup.await(() -> count(temp.resolve("segments")) >= 1);
+            Eventually.holds(() -> count(temp.resolve("segments")) >= 1);
 
             missHeartbeats(away);
 
@@ -177,7 +177,7 @@ final class InstallTest {
             String away = leaveBehind(group);
             group.start(away);
             Path temp = group.folder(away).resolve("snapshots/temp/segments");
-            ReplicaGroup.await(() -> count(temp) >= 2);
+            Eventually.holds(() -> count(temp) >= 2);
             assertThat(group.running.get(away).machine().restored).isFalse();
             String first = group.leaderId();
             group.stop(first);

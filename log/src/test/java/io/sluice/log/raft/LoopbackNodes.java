@@ -22,7 +22,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 
@@ -178,16 +177,6 @@ final class LoopbackNodes implements AutoCloseable {
     /** Appends until confirmed. */
     void append(String text) throws Exception {
         appends.untilConfirmed(text, 0);
-    }
-
-    static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 600; i++) {
-            if (condition.getAsBoolean()) {
-                return;
-            }
-            Thread.sleep(50);
-        }
-        throw new AssertionError("did not happen: " + what);
     }
 
     @Override

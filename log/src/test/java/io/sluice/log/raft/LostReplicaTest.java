@@ -10,6 +10,8 @@ import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.MembershipException;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.spi.FileLayer;
+import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +53,7 @@ final class LostReplicaTest {
 
     private Roles confirmWithoutOne() throws Exception {
         String away = nodes.follower();
-        LoopbackNodes.await("first everywhere", () -> nodes.applied(away).contains("first"));
+        Eventually.holds("first everywhere", () -> nodes.applied(away).contains("first"));
         nodes.stop(away);
         nodes.append("confirmed by two");
         String leader = nodes.leader();
@@ -83,7 +85,7 @@ final class LostReplicaTest {
         // With --replace and without: whether the log is there is known, whether all its entries are is not.
         CompletableFuture<ReplicatedLog> lost = nodes.start(roles.follower(), true);
         lost.get(30, SECONDS);
-        Thread.sleep(5_000);
+        Sleep.ms(5_000, "no leader may be elected within several election timeouts");
         assertThat(nodes.log(roles.away()).isLeader()).isFalse();
         assertThat(nodes.log(roles.follower()).isLeader()).isFalse();
         assertThat(nodes.isJoining(roles.follower())).isTrue();
@@ -91,7 +93,7 @@ final class LostReplicaTest {
         nodes.startAll(roles.leader());
         nodes.append("after the return");
         for (String id : List.of("n1", "n2", "n3")) {
-            LoopbackNodes.await(id + " has all", () -> nodes.applied(id).contains("after the return"));
+            Eventually.holds(id + " has all", () -> nodes.applied(id).contains("after the return"));
             assertThat(nodes.applied(id)).containsSubsequence("first", "confirmed by two", "after the return");
         }
         assertThat(nodes.fatal).isEmpty();
@@ -121,7 +123,7 @@ final class LostReplicaTest {
         nodes.stop(lost);
         nodes.wipe(lost);
         nodes.start(lost, true).get(30, SECONDS);
-        LoopbackNodes.await(
+        Eventually.holds(
                 "a vote for " + lost,
                 () -> configuration().voters().stream()
                         .anyMatch(member -> member.node().equals(lost) && member.incarnation() > 1));
@@ -131,7 +133,7 @@ final class LostReplicaTest {
         // The vote counts: a majority with it alone goes on, and it has everything.
         nodes.stop(roles.away());
         nodes.append("with the replaced one");
-        LoopbackNodes.await("all there", () -> nodes.applied(lost).contains("with the replaced one"));
+        Eventually.holds("all there", () -> nodes.applied(lost).contains("with the replaced one"));
         assertThat(nodes.applied(lost)).containsSubsequence("first", "confirmed by two", "with the replaced one");
         // Its new folder is its own now, --replace or not.
         nodes.stop(lost);
@@ -148,10 +150,10 @@ final class LostReplicaTest {
         nodes.stop(lost);
         nodes.wipe(lost);
         nodes.start(lost, true).get(30, SECONDS);
-        LoopbackNodes.await("a vote for " + lost, () -> replaced(lost));
+        Eventually.holds("a vote for " + lost, () -> replaced(lost));
         nodes.stop(nodes.leader());
         nodes.append("elected with the replaced one");
-        LoopbackNodes.await("all there", () -> nodes.applied(lost).contains("elected with the replaced one"));
+        Eventually.holds("all there", () -> nodes.applied(lost).contains("elected with the replaced one"));
         assertThat(nodes.applied(lost))
                 .containsSubsequence("first", "confirmed by two", "elected with the replaced one");
         assertThat(nodes.fatal).isEmpty();
@@ -163,7 +165,7 @@ final class LostReplicaTest {
         nodes.stop(lost);
         nodes.wipe(lost);
         nodes.start(lost, true).get(30, SECONDS);
-        LoopbackNodes.await("the end of the join", () -> !nodes.isJoining(lost));
+        Eventually.holds("the end of the join", () -> !nodes.isJoining(lost));
         LogConfiguration newest =
                 Elections.outlast(() -> nodes.log(nodes.leader()).membership().newest());
         assertThat(newest.voters()).anyMatch(member -> member.node().equals(lost) && member.incarnation() > 1);
@@ -179,8 +181,7 @@ final class LostReplicaTest {
         assertThat(nodes.file("n1", "replica")).doesNotExist();
         nodes.startAll("n3");
         both.get(30, SECONDS);
-        // Several election timeouts pass.
-        Thread.sleep(5_000);
+        Sleep.ms(5_000, "no leader may be elected within several election timeouts");
         assertThat(List.of("n1", "n2", "n3")).noneMatch(id -> nodes.log(id).isLeader());
         assertThat(List.of("n1", "n2")).allMatch(nodes::isJoining);
     }
@@ -240,7 +241,7 @@ final class LostReplicaTest {
         nodes = new LoopbackNodes(folder.resolve("new"), 3, new LogMembers(List.of("n1", "n2", "n3"), List.of()));
         CompletableFuture<ReplicatedLog> first = nodes.start("n1", false);
         CompletableFuture<ReplicatedLog> second = nodes.start("n2", false);
-        Thread.sleep(2_000);
+        Sleep.ms(2_000, "the log must not form meanwhile");
         assertThat(first).isNotDone();
         assertThat(second).isNotDone();
         nodes.startAll("n3");

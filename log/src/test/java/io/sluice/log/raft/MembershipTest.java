@@ -11,6 +11,7 @@ import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.MembershipException;
 import io.sluice.log.api.MembershipException.Reason;
 import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,12 +70,15 @@ final class MembershipTest {
     /** Returns the reason that is left after elections. */
     private Reason refusalToRemove(String id) {
         Throwable failure = catchThrowable(() -> remove(id));
-        assertThat(failure).hasCauseInstanceOf(MembershipException.class);
-        return ((MembershipException) failure.getCause()).reason();
+        return ((MembershipException) assertThat(failure)
+                        .rootCause()
+                        .isInstanceOf(MembershipException.class)
+                        .actual())
+                .reason();
     }
 
     private void promote(LogMember learner) throws Exception {
-        ReplicaGroup.await(() -> membership()
+        Eventually.holds(() -> membership()
                 .promote(learner)
                 .handle((done, notYet) -> notYet == null)
                 .toCompletableFuture()
@@ -91,7 +95,7 @@ final class MembershipTest {
 
     @Test
     void replicasThatAreStillStartingVoteButAreNotElected() throws Exception {
-        LoopbackNodes.await("n3 has the entry", () -> nodes.applied("n3").contains("first"));
+        Eventually.holds("n3 has the entry", () -> nodes.applied("n3").contains("first"));
         List.of("n1", "n2", "n3").forEach(nodes::stop);
         nodes.stillStarting.addAll(List.of("n1", "n2"));
         nodes.startAll("n1", "n2", "n3");
@@ -104,7 +108,7 @@ final class MembershipTest {
         for (String id : List.of("n1", "n2", "n3")) {
             nodes.log(id).membership().expect(new LogMembers(List.of("n4"), List.of()));
         }
-        LoopbackNodes.await("a vote for n4", () -> hasVote("n4"));
+        Eventually.holds("a vote for n4", () -> hasVote("n4"));
         String gone = nodes.leader().equals("n1") ? "n2" : "n1";
         remove(gone);
         nodes.stop(gone);
@@ -113,7 +117,7 @@ final class MembershipTest {
                 .contains("n4")
                 .doesNotContain(gone);
         nodes.append("with n4");
-        LoopbackNodes.await("n4 has all", () -> nodes.applied("n4").contains("with n4"));
+        Eventually.holds("n4 has all", () -> nodes.applied("n4").contains("with n4"));
         assertThat(nodes.applied("n4")).containsExactly("first", "with n4");
         assertThat(nodes.fatal).isEmpty();
     }
@@ -126,7 +130,7 @@ final class MembershipTest {
         Elections.outlast(
                 () -> membership().addLearner(newcomer).toCompletableFuture().get(60, SECONDS));
 
-        ReplicaGroup.await(() -> refusal(membership().promote(newcomer)) == Reason.NOT_CAUGHT_UP);
+        Eventually.holds(() -> refusal(membership().promote(newcomer)) == Reason.NOT_CAUGHT_UP);
         assertThat(configuration().learners()).containsExactly(newcomer);
 
         nodes.stalled.get("n4").complete(null);
@@ -141,21 +145,21 @@ final class MembershipTest {
         for (String id : List.of("n1", "n2")) {
             nodes.log(id).membership().expect(new LogMembers(List.of("n4"), List.of()));
         }
-        LoopbackNodes.await("a vote for n4", () -> hasVote("n4"));
+        Eventually.holds("a vote for n4", () -> hasVote("n4"));
         remove("n3");
         List.of("n1", "n2").forEach(id -> nodes.machine(id).mayLead = false);
         nodes.handOver("n4");
 
         nodes.start("n3", false, 3).get(30, SECONDS);
 
-        LoopbackNodes.await("n3 is told", () -> nodes.removed.contains("n3"));
+        Eventually.holds("n3 is told", () -> nodes.removed.contains("n3"));
         assertThat(nodes.removed).containsExactly("n3");
     }
 
     @Test
     void letsNobodyInWhoIsNotExpected() throws Exception {
         nodes.start("n4", false).get(30, SECONDS);
-        Thread.sleep(3_000);
+        Sleep.ms(3_000, "the node must not join meanwhile");
         assertThat(configuration().newestIncarnation("n4")).isZero();
         assertThat(nodes.applied("n4")).isEmpty();
     }
@@ -184,7 +188,7 @@ final class MembershipTest {
         }
         nodes.handOver(target);
         nodes.append("after");
-        LoopbackNodes.await("the target has all", () -> nodes.applied(target).contains("after"));
+        Eventually.holds("the target has all", () -> nodes.applied(target).contains("after"));
         assertThat(nodes.applied(target)).contains("first", "before 0", "before 49", "after");
     }
 
@@ -204,23 +208,23 @@ final class MembershipTest {
         List<String> first = List.of("n1", "n2", "n3");
         first.forEach(id -> nodes.log(id).membership().expect(new LogMembers(first, List.of("n4"))));
         nodes.start("n4", false).get(30, SECONDS);
-        LoopbackNodes.await("n4 follows", () -> nodes.applied("n4").contains("first"));
+        Eventually.holds("n4 follows", () -> nodes.applied("n4").contains("first"));
         nodes.append("as learner");
-        LoopbackNodes.await("n4 knows its role", () -> nodes.applied("n4").contains("as learner"));
+        Eventually.holds("n4 knows its role", () -> nodes.applied("n4").contains("as learner"));
         nodes.stop("n4");
         nodes.start("n4", false).get(30, SECONDS);
         nodes.append("restarted");
-        LoopbackNodes.await("n4 follows again", () -> nodes.applied("n4").contains("restarted"));
+        Eventually.holds("n4 follows again", () -> nodes.applied("n4").contains("restarted"));
         promote(nodes.log("n4").membership().self());
         nodes.append("as voter");
-        LoopbackNodes.await("n4 has all", () -> nodes.applied("n4").contains("as voter"));
+        Eventually.holds("n4 has all", () -> nodes.applied("n4").contains("as voter"));
 
         String leader = nodes.leader();
         first.forEach(id -> nodes.machine(id).mayLead = false);
         // A leader that is stopped would name a successor. One that loses its majority does not.
         String[] followers = first.stream().filter(id -> !id.equals(leader)).toArray(String[]::new);
         List.of(followers).forEach(nodes::stop);
-        LoopbackNodes.await("the leader steps down", () -> !nodes.log(leader).isLeader());
+        Eventually.holds("the leader steps down", () -> !nodes.log(leader).isLeader());
         nodes.stillStarting.addAll(first);
         nodes.startAll(followers);
 

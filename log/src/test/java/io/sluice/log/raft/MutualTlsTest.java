@@ -9,6 +9,7 @@ import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,20 +97,10 @@ final class MutualTlsTest {
 
     /** The third node, with what it has on disk and other certificates. */
     private ReplicatedLog comesBack(NetServerOptions server, NetClientOptions client) throws Exception {
-        await(() -> logs.stream().anyMatch(ReplicatedLog::isLeader));
+        Eventually.holds(() -> logs.stream().anyMatch(ReplicatedLog::isLeader));
         logs.remove(2);
         nodes.remove(2).close();
         return opening(start("n3", false, server, client)).get(30, SECONDS);
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 600; i++) {
-            if (condition.getAsBoolean()) {
-                return;
-            }
-            Thread.sleep(50);
-        }
-        throw new AssertionError("did not happen");
     }
 
     /** On the majority that trusts itself. */
@@ -124,7 +114,7 @@ final class MutualTlsTest {
 
     /** The two go on without the third, which gets nothing. */
     private void assertKeptOut(ReplicatedLog stranger, String reason) throws Exception {
-        await(() -> refused.lines.stream().anyMatch(line -> line.contains(reason)));
+        Eventually.holds(() -> refused.lines.stream().anyMatch(line -> line.contains(reason)));
         long index = append();
         assertThat(stranger.isLeader()).isFalse();
         assertThat(stranger.status().lastIndex()).isLessThan(index);
@@ -135,7 +125,7 @@ final class MutualTlsTest {
         X509Bundle own = tls.issue("n3");
         ReplicatedLog third = comesBack(tls.server(own), tls.client(own));
         long index = append();
-        await(() -> third.status().appliedIndex() >= index);
+        Eventually.holds(() -> third.status().appliedIndex() >= index);
         assertThat(refused.lines).isEmpty();
     }
 
@@ -169,8 +159,9 @@ final class MutualTlsTest {
         X509Bundle stolen = tls.issue("n2");
         ReplicatedLog stranger = comesBack(tls.server(stolen), tls.client(stolen));
         assertKeptOut(stranger, "its certificate is of node n2, but it speaks as n3");
-        await(() -> refused.count("identity") > 1);
-        await(() -> refused.lines.stream().anyMatch(line -> line.contains("of node n2, but node n3 was called")));
+        Eventually.holds(() -> refused.count("identity") > 1);
+        Eventually.holds(
+                () -> refused.lines.stream().anyMatch(line -> line.contains("of node n2, but node n3 was called")));
     }
 
     @Test
@@ -186,7 +177,7 @@ final class MutualTlsTest {
         X509Bundle stolen = tls.issue("n2");
         LogNode stranger = start("n3", true, tls.server(stolen), tls.client(stolen));
         CompletableFuture<ReplicatedLog> joining = opening(stranger);
-        await(() -> refused.lines.stream()
+        Eventually.holds(() -> refused.lines.stream()
                 .anyMatch(line -> line.contains("its certificate is of node n2, but it speaks as n3")));
         append();
         assertThat(joining).isNotDone();

@@ -10,6 +10,7 @@ import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.spi.CrashFiles;
+import io.sluice.testsupport.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -108,9 +109,7 @@ final class RaftLogCrashTest {
     }
 
     /** Until it is done or the node has ended: then nothing is told any more. */
-    private void waitFor(CompletableFuture<?> future) throws InterruptedException {
-        while (!future.isDone() && fatal.isEmpty()) {
-            Thread.sleep(1);
-        }
+    private void waitFor(CompletableFuture<?> future) {
+        Eventually.holds(() -> future.isDone() || !fatal.isEmpty());
     }
 }

@@ -8,6 +8,7 @@ import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -102,16 +102,6 @@ final class ReplicaGroup implements AutoCloseable {
                 .orElseThrow();
     }
 
-    static void await(Callable<Boolean> condition) throws Exception {
-        for (int i = 0; i < 1200; i++) {
-            if (condition.call()) {
-                return;
-            }
-            Thread.sleep(25);
-        }
-        throw new AssertionError("did not happen");
-    }
-
     void append(String text, int bytes) throws Exception {
         appends.untilConfirmed(text, bytes);
         written.add(text);
@@ -130,7 +120,7 @@ final class ReplicaGroup implements AutoCloseable {
     /** Until a replica has applied everything, and then that it can read every body that its state refers to. */
     void assertWhole(String id) throws Exception {
         Replica replica = running.get(id);
-        await(() -> appends.appliedBy(replica.machine()).equals(written));
+        Eventually.holds(() -> appends.appliedBy(replica.machine()).equals(written));
         assertThat(appends.appliedBy(replica.machine())).isEqualTo(written);
         List<Long> pinned = List.copyOf(replica.machine().pinned.keySet());
         // The duplicate of a repeated append is pinned too.

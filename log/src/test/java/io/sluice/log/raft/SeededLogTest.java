@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogSeed;
+import io.sluice.testsupport.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +33,7 @@ final class SeededLogTest {
             nodes.append("appended");
 
             for (String id : List.of("n1", "n2", "n4")) {
-                LoopbackNodes.await(id + " applies", () -> nodes.applied(id).contains("appended"));
+                Eventually.holds(id + " applies", () -> nodes.applied(id).contains("appended"));
                 assertThat(nodes.applied(id)).startsWith("seeded", "appended");
             }
             assertThat(nodes.fatal).isEmpty();

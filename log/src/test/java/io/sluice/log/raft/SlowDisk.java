@@ -2,6 +2,7 @@ package io.sluice.log.raft;
 
 import io.sluice.log.spi.FileLayer;
 import io.sluice.log.spi.FileLayer.LogFile;
+import io.sluice.testsupport.Sleep;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -34,7 +35,7 @@ final class SlowDisk {
     private static LogFile slow(LogFile file, LongSupplier delayMs) {
         return wrap(LogFile.class, (proxy, method, args) -> {
             if (method.getName().equals("force")) {
-                Thread.sleep(delayMs.getAsLong());
+                Sleep.ms(delayMs.getAsLong(), "the disk is slow");
             }
             return invoke(method, file, args);
         });

@@ -7,6 +7,7 @@ import io.sluice.log.api.LogHealth;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
+import io.sluice.testsupport.Eventually;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,12 +40,12 @@ final class StalledReplicaTest {
                 health.mute(Set.of(LoopbackNodes.LOG));
                 nodes.append("second");
                 assertThat(nodes.leader()).isNotEqualTo(leader);
-                LoopbackNodes.await("the stall is seen", () -> health.applyWaitMs() > 200);
+                Eventually.holds("the stall is seen", () -> health.applyWaitMs() > 200);
             } finally {
                 stuck.complete(null);
             }
-            LoopbackNodes.await("it catches up", () -> nodes.applied(leader).contains("second"));
-            LoopbackNodes.await("the stall is over", () -> health.applyWaitMs() == 0);
+            Eventually.holds("it catches up", () -> nodes.applied(leader).contains("second"));
+            Eventually.holds("the stall is over", () -> health.applyWaitMs() == 0);
             assertThat(nodes.fatal).isEmpty();
         }
     }
@@ -58,7 +59,7 @@ final class StalledReplicaTest {
         try (LogNode node = LogNodes.start(options, new NoMeters(), (log, cause) -> {})) {
             Thread probe = new Thread(node.health()::probeDisk);
             probe.start();
-            LoopbackNodes.await("the hang is seen", () -> node.health().diskWaitMs() > 200);
+            Eventually.holds("the hang is seen", () -> node.health().diskWaitMs() > 200);
             hang.complete(0L);
             probe.join();
             assertThat(folder.resolve("probe.tmp")).doesNotExist();

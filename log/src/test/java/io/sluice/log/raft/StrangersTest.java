@@ -8,6 +8,7 @@ import io.sluice.log.LogNodes;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -173,7 +174,7 @@ final class StrangersTest {
     void withTlsStrangersEndInTheHandshake() throws Exception {
         start(true);
         awaitClosed(connect(header(Integer.MAX_VALUE, cluster())));
-        ReplicaGroup.await(() -> !refused.lines.isEmpty());
+        Eventually.holds(() -> !refused.lines.isEmpty());
         assertThat(refused.lines.get(0)).contains("doesn't speak TLS");
         for (int i = 0; i < 1_000; i++) {
             connect(new byte[0]);

@@ -11,6 +11,7 @@ import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.NotLeaderException;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sleep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,23 +88,13 @@ final class ThreeNodesTest {
         return Elections.awaitLeader(members.values(), Member::log);
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 600; i++) {
-            if (condition.getAsBoolean()) {
-                return;
-            }
-            Thread.sleep(50);
-        }
-        throw new AssertionError("did not happen");
-    }
-
     private void append(String text, int bytes) throws Exception {
         appends.untilConfirmed(text, bytes);
     }
 
     private void awaitEverywhere(List<String> expected) throws InterruptedException {
         for (Member member : members.values()) {
-            await(() -> appends.appliedBy(member.machine()).equals(expected));
+            Eventually.holds(() -> appends.appliedBy(member.machine()).equals(expected));
             assertThat(appends.appliedBy(member.machine())).isEqualTo(expected);
         }
     }
@@ -118,7 +108,7 @@ final class ThreeNodesTest {
     }
 
     private void awaitEveryLogCutAfter(long index) throws InterruptedException {
-        await(() -> members.values().stream()
+        Eventually.holds(() -> members.values().stream()
                 .allMatch(member -> member.log().status().firstIndex() > index));
     }
 
@@ -131,7 +121,7 @@ final class ThreeNodesTest {
 
         long index = leader().log().status().lastIndex();
         for (String id : members.keySet()) {
-            await(() -> writtenBytes.getOrDefault(id, 0L) >= 10_000);
+            Eventually.holds(() -> writtenBytes.getOrDefault(id, 0L) >= 10_000);
             Eventually.holds("the leader knows what " + id + " has stored", () -> {
                 ReplicatedLog log = leader().log();
                 return id.equals(log.leader()) || log.storedIndex(id) >= index;
@@ -278,7 +268,7 @@ final class ThreeNodesTest {
             long term = leader().machine().ledTerm;
             untouched = strangerAddsNoEntry(folder.resolve("stranger-" + visit));
             if (!untouched) {
-                LoopbackNodes.await(
+                Eventually.holds(
                         "an election that explains the new entry",
                         () -> members.values().stream().anyMatch(member -> member.machine().ledTerm > term));
             }
@@ -304,7 +294,7 @@ final class ThreeNodesTest {
                         }
                     },
                     task -> new Thread(task).start());
-            Thread.sleep(2500);
+            Sleep.ms(2_500, "the log must not open meanwhile");
             assertThat(opening).isNotDone();
             node.close();
             assertThat(opening).failsWithin(10, SECONDS);
