@@ -275,11 +275,11 @@ final class ConnectorsIT {
             String address = find("(http://[\\d.:]+)/health", connect.output());
             assertThat(URI.create(address + "/health").toURL().openStream())
                     .hasContent("from-shop: active\nto-warehouse: active: 1 dead letter");
-            assertThat(URI.create(address + "/metrics").toURL().openStream())
+            eventually(() -> assertThat(URI.create(address + "/metrics").toURL().openStream())
                     .asString(StandardCharsets.UTF_8)
                     .contains(
                             "sluice_connect_messages_total{connector=\"to-warehouse\"} 2",
-                            "sluice_connect_set_aside_messages{connector=\"to-warehouse\"} 1");
+                            "sluice_connect_set_aside_messages{connector=\"to-warehouse\"} 1"));
             assertThat(connect.output()).doesNotContain(rig.tenant().key());
         }
         assertThat(sql("jdbc:h2:" + folder.resolve("data/example/warehouse"), "SELECT * FROM orders ORDER BY id"))

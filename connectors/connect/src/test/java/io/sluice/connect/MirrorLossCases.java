@@ -99,10 +99,10 @@ abstract class MirrorLossCases {
         String accept;
         try (ConnectorSet mirror = second.mirror(first, "streams: '*'")) {
             accept = awaitStop(mirror, "passed the mirror: partition 0 lost the offsets 2 to 2");
-            assertThat(metrics(mirror))
+            eventually(() -> assertThat(metrics(mirror))
                     .contains(
                             "stopped{connector=\"m\",stream=\"shop/orders\"} 1",
-                            "lag_messages{connector=\"m\",stream=\"shop/orders\"} 3");
+                            "lag_messages{connector=\"m\",stream=\"shop/orders\"} 3"));
             first.publish("other", "x");
             second.awaitBodies("other", "x");
         }
@@ -265,7 +265,7 @@ abstract class MirrorLossCases {
             link.setBroken(false);
             awaitStop(mirror, "has passed the mirror");
             assertThat(status.behindSinceMs()).isBetween(1L, brokenMs);
-            assertThat(status.summary()).contains("shop/gone was deleted at the source");
+            eventually(() -> assertThat(status.summary()).contains("shop/gone was deleted at the source"));
         }
         second.stream("orders", ", \"maxAgeMs\": 900000");
         String settings = "streams: '*'" + stop(first, second, ORDERS, "has passed the mirror");

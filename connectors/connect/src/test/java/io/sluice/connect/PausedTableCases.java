@@ -6,6 +6,7 @@ import static io.sluice.connect.Rig.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.connect.run.ConnectorStatus;
+import io.sluice.testsupport.Eventually;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.List;
@@ -46,7 +47,8 @@ record PausedTableCases(Rig rig, String jdbc) {
             ConnectorStatus status = set.statuses().get(0);
             awaitCopies(set, copy, "items", "links", "parts");
             assertThat(sql(copy, "TABLE large")).containsExactly("1|old");
-            assertThat(status.pausedTables()).containsOnlyKeys("public.loose", "public.child", "public.large");
+            eventually(() ->
+                    assertThat(status.pausedTables()).containsOnlyKeys("public.loose", "public.child", "public.large"));
             assertThat(status.summary()).startsWith("capture: active: ").contains("loose has no primary key: add");
             assertThat(new StatusPages(set.statuses()).metrics())
                     .contains("paused{connector=\"capture\",table=\"public.child\",reason=\"its foreign keys");
@@ -62,12 +64,12 @@ record PausedTableCases(Rig rig, String jdbc) {
                     DROP INDEX pair; ALTER TABLE links DROP CONSTRAINT links_n_key; DELETE FROM items WHERE id = 2;
                     ALTER TABLE child ADD "ID" INT; INSERT INTO items VALUES (3, 'c')""");
             awaitCopies(set, copy, "items");
-            assertThat(status.pausedTables()).containsOnlyKeys("public.links", "public.child");
+            eventually(() -> assertThat(status.pausedTables()).containsOnlyKeys("public.links", "public.child"));
             sql(jdbc, """
                     INSERT INTO links VALUES (6, 3, 6); ALTER TABLE links ADD id SERIAL PRIMARY KEY;
                     ALTER TABLE child DROP "ID\"""");
             awaitCopies(set, copy, "links", "child");
-            assertThat(status.pausedTables()).isEmpty();
+            Eventually.passes(() -> assertThat(status.pausedTables()).isEmpty());
             assertThat(Comparisons.of(List.of(set), line -> {}).allAreEqual()).isTrue();
             aTableThatIsDroppedWithinItsSnapshotKeepsItsCopy(set, copy);
         }

@@ -159,7 +159,7 @@ final class SinkIT {
                     .add("snapshot", "b", "{'id':3,'a':1,'memo':'y'}")
                     .commit();
             awaitRows(sink, "a, b", "1|3|3|1|null|y");
-            assertThat(sink.statuses().get(0).summary()).contains("the source has no column b.note");
+            eventually(() -> assertThat(sink.statuses().get(0).summary()).contains("the source has no column b.note"));
             script.about("truncate", "a", "b")
                     .add("insert", "a", "{'id':5,'b':null}")
                     .commit();
@@ -233,7 +233,7 @@ final class SinkIT {
         script.add("delete", "a", "{'id':2}").commit();
         try (ConnectorSet sink = rig.start(copy)) {
             awaitRows(sink, "b, c, u", "3|3|3|3|same|1");
-            assertThat(sink.statuses().get(0).summary()).contains("paused public.b");
+            eventually(() -> assertThat(sink.statuses().get(0).summary()).contains("paused public.b"));
             script.add("insert", "c", "{'id':4,'b':3,'code':null}")
                     .about("begin-snapshot", "b", "c")
                     .table("b", "a:integer:a")
@@ -241,7 +241,7 @@ final class SinkIT {
                     .add("snapshot", "c", "{'id':null,'b':null,'code':'new'}")
                     .commit();
             awaitRows(sink, "c", "null|null|new");
-            assertThat(sink.statuses().get(0).warningCount()).isZero();
+            eventually(() -> assertThat(sink.statuses().get(0).warningCount()).isZero());
         }
     }
 
@@ -349,7 +349,7 @@ final class SinkIT {
             snapshotOfACycle().add("insert", "a", "{'id':5,'b':2}").commit();
             awaitRows(sink, "a", "1|2", "5|2");
             awaitStatus(sink, "active");
-            assertThat(sink.statuses().get(0).messageCount()).isEqualTo(3);
+            eventually(() -> assertThat(sink.statuses().get(0).messageCount()).isEqualTo(3));
         }
     }
 
@@ -418,11 +418,11 @@ final class SinkIT {
         try (ConnectorSet sink = rig.start(copy)) {
             awaitStatus(sink, "has no column 'v'");
             awaitRows(sink, "t", "7|2.0|20");
-            assertThat(sink.statuses().get(0).summary()).contains("has rounded a value");
+            eventually(() -> assertThat(sink.statuses().get(0).summary()).contains("has rounded a value"));
         }
         try (ConnectorSet sink = rig.start(copy.replace("$.v", "$.w"))) {
             awaitRows(sink, "t", "7|3.0|30");
-            assertThat(sink.statuses().get(0).summary()).endsWith(": 1 dead letter");
+            eventually(() -> assertThat(sink.statuses().get(0).summary()).endsWith(": 1 dead letter"));
         }
     }
 

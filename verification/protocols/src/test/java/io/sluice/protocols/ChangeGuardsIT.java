@@ -310,8 +310,8 @@ class ChangeGuardsIT {
             assertThat(call(account.key(), "POST", QUEUES + "mine/purge", "")).startsWith("200");
         }
 
-        Eventually.gets(() -> recorded().contains("delete exchange"));
-        assertThat(recorded()).containsOnlyOnce("declare exchange", "bind", "delete exchange", "purge queue");
+        Eventually.passes(() ->
+                assertThat(recorded()).containsOnlyOnce("declare exchange", "bind", "delete exchange", "purge queue"));
     }
 
     @Test

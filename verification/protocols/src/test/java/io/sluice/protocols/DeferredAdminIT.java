@@ -174,9 +174,9 @@ class DeferredAdminIT {
         assertThat(decide(writer, "/prepared/commit", "bad")).startsWith("409").contains("already rolled back");
         Eventually.gets(() -> admin("GET", QUEUE, "").getLong("depth") == 2);
         assertThat(decide(writer, "/scheduled/cancel", "due")).startsWith("409").contains("already due");
-        assertThat(admin("GET", "/audit", "").encode())
+        Eventually.passes(() -> assertThat(admin("GET", "/audit", "").encode())
                 .contains("cancel scheduled message", "commit prepared message", "roll back prepared message", ODD_ID)
-                .doesNotContain("'due'");
+                .doesNotContain("'due'"));
     }
 
     @Test

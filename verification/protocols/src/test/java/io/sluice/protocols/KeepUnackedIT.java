@@ -95,7 +95,8 @@ class KeepUnackedIT {
         assertThat(queue.getMap()).containsEntry("heldBy", "audit").containsEntry("heldMessages", COUNT - 2);
         assertThat(queue.getLong("heldBytes")).isBetween(38_000L, 40_000L);
         assertThat(queue.fieldNames()).noneMatch(name -> name.contains(":"));
-        assertThat(tenantMetrics()).containsPattern("sluice_subscription_held_messages\\{.*\"audit\"} 38\\b");
+        Eventually.passes(() ->
+                assertThat(tenantMetrics()).containsPattern("sluice_subscription_held_messages\\{.*\"audit\"} 38\\b"));
         Eventually.gets(
                 () -> admin("GET", "/events?kind=retention-held", "").encode().contains("Subscription audit of g/q"));
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.local.LocalCluster;
 import io.sluice.testkit.SluiceExtension;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,10 +120,12 @@ class JavaClientIT {
 
         consumer.shutdown();
         producer.send(message("later"), FIRST);
+        // The client commits its offsets without waiting for a response.
+        Eventually.passes(() -> assertThat(consumerGroup().getLong("lag")).isEqualTo(1));
         JsonObject group = consumerGroup();
         assertThat(List.of(group.getString("id"), group.getString("protocolType"), group.getString("groupProtocol")))
                 .containsExactly("%ROCKETMQ%billing", "rocketmq", "rocketmq");
-        assertThat(group.getLong("lag")).isEqualTo(1);
+
         start(consumer("billing", TOPIC, "*", received));
         assertThat(received.texts(1)).containsExactly("later");
     }

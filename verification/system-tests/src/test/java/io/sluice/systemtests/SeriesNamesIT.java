@@ -95,9 +95,9 @@ class SeriesNamesIT {
         Eventually.holds(
                 () -> node.admin("GET", "/metrics", "").lines().toList().containsAll(lines),
                 () -> "a node lacks one of " + lines);
-        assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/metrics", ""))
+        Eventually.passes(() -> assertThat(node.admin("GET", "/v1/tenants/" + shop.name() + "/metrics", ""))
                 .contains(OF_TENANTS_ONLY.stream().map(name -> name + "{").toList())
-                .contains("sluice_queue_unattended{tenant=\"" + shop.name() + "\",queue=\"orders/events\"} 1\n");
+                .contains("sluice_queue_unattended{tenant=\"" + shop.name() + "\",queue=\"orders/events\"} 1\n"));
     }
 
     private interface Step {

@@ -133,13 +133,14 @@ class SharingIT {
 
         JsonObject link = billing.awaitLink("'state':'stalled','lag':2,'blocked':[{'partition':0,'offset':3}]");
         assertThat(link.getString("reason")).contains("offset 3", "1000");
-        JsonObject offers = shop.call("GET", "/offers", "").ok();
-        assertThat(offers.encode()).contains("stalled", "\"lag\":2").doesNotContain("inbox", "reason", "blocked");
+        Eventually.passes(
+                () -> assertThat(shop.call("GET", "/offers", "").ok().encode()).contains("stalled", "\"lag\":2"));
+        assertThat(shop.call("GET", "/offers", "").ok().encode()).doesNotContain("inbox", "reason", "blocked");
         Eventually.holds(() -> !events(shop, "link-stalled").isEmpty(), () -> "the owner has no event");
         assertThat(events(shop, "link-stalled")).allMatch(text -> text.endsWith(billing.name() + " is stalled."));
-        assertThat(events(billing, "link-stalled"))
+        Eventually.passes(() -> assertThat(events(billing, "link-stalled"))
                 .allMatch(text -> text.contains("offset 3"))
-                .isNotEmpty();
+                .isNotEmpty());
 
         billing.call("POST", linkPath() + "/skip", "{'offset':4}").refused(409, "not stalled at that message");
         billing.call("POST", linkPath() + "/skip", "{'offset':3}").ok();
@@ -191,8 +192,8 @@ class SharingIT {
 
         assertThat(billing.drain(INBOX, 2)).containsExactly("d", "e");
         billing.awaitLink("'missed':3");
-        assertThat(List.of(events(billing, "link-gap"), events(shop, "link-gap")))
-                .noneMatch(List::isEmpty);
+        Eventually.passes(() -> assertThat(List.of(events(billing, "link-gap"), events(shop, "link-gap")))
+                .noneMatch(List::isEmpty));
     }
 
     @Test

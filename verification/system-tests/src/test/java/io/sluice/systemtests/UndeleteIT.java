@@ -131,7 +131,7 @@ class UndeleteIT {
         assertThat(run("queue undelete g/q --subscription s")).contains("another subscription has the name 's'");
         assertThat(run("queue undelete g/q --subscription s --as old")).contains("messages: 3");
         assertThat(run("consume g/q --subscription old --count 3")).contains("consumed 3");
-        assertThat(admin("GET", "/audit", "").encode()).contains("undelete subscription");
+        Eventually.passes(() -> assertThat(admin("GET", "/audit", "").encode()).contains("undelete subscription"));
 
         assertThat(run("queue delete g/q --subscription old --purge --yes")).doesNotContain("way back");
         String id = admin("DELETE", QUEUE + "/subscriptions/s", "")

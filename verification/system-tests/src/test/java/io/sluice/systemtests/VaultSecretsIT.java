@@ -102,9 +102,9 @@ class VaultSecretsIT {
             run(0, "key rotate acme app --secret-file " + Files.writeString(folder.resolve("second"), SECOND));
             SluiceClient late = node.connect("acme", SECOND);
             try (late) {
-                assertThat(connections(""))
+                Eventually.passes(() -> assertThat(connections(""))
                         .extracting(row -> ((JsonObject) row).getBoolean("oldSecret"))
-                        .containsExactlyInAnyOrder(true, false);
+                        .containsExactlyInAnyOrder(true, false));
                 assertThat(run(0, "connection list acme --old-secret").lines())
                         .hasSize(2)
                         .last()

@@ -320,9 +320,10 @@ class BetweenProtocolsIT {
                     .messages()
                     .get(0);
             if (got.messageAttributes().get("sender").stringValue().equals("sqs")) {
-                assertThat(account.admin("GET", "/groups/amqp/queues/sqs/trace?id=" + got.messageId(), "")
-                                .getJsonArray("events"))
-                        .hasSize(2);
+                Eventually.passes(() -> assertThat(
+                                account.admin("GET", "/groups/amqp/queues/sqs/trace?id=" + got.messageId(), "")
+                                        .getJsonArray("events"))
+                        .hasSize(2));
             }
             seen.add(Seen.of(
                     "sqs", got.body(), name -> got.messageAttributes().get(name).stringValue()));

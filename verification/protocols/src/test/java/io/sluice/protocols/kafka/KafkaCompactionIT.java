@@ -90,7 +90,8 @@ final class KafkaCompactionIT {
             assertThat(deleteBefore(admin, TABLE, 3)).isEqualTo(3);
             assertThatThrownBy(() -> deleteBefore(admin, TABLE, 6)).hasCauseInstanceOf(OffsetOutOfRangeException.class);
         }
-        assertThat(account.admin("GET", "/audit", "").encode()).containsOnlyOnce("delete records");
+        Eventually.passes(
+                () -> assertThat(account.admin("GET", "/audit", "").encode()).containsOnlyOnce("delete records"));
         assertThat(readFrom(account, 3)).containsExactly("3 a=2", "4 c=null");
         assertThat(account.admin("PATCH", "/groups/kafka/queues/table?dryRun=true", "{\"compact\":true}")
                         .encode())

@@ -76,9 +76,9 @@ class KafkaTransactionTimeoutsIT {
                 producer.commitTransaction();
             }
             assertThat(committed(account, producers.size())).containsExactlyInAnyOrderElementsOf(producers.keySet());
-            assertThat(account.admin("GET", "/events?kind=transaction-timed-out", "")
+            Eventually.passes(() -> assertThat(account.admin("GET", "/events?kind=transaction-timed-out", "")
                             .encode())
-                    .contains("transactional id offsets was aborted", "raise transaction.timeout.ms");
+                    .contains("transactional id offsets was aborted", "raise transaction.timeout.ms"));
         } finally {
             producers.values().forEach(producer -> producer.close(Duration.ZERO));
         }

@@ -111,7 +111,8 @@ class KafkaTransactionToolsIT {
                     list + "/abort",
                     choice.put("instance", row.getString("instance")).encode());
             assertThatThrownBy(old::commitTransaction).isInstanceOf(KafkaException.class);
-            assertThat(account.admin("GET", "/audit", "").encode()).containsOnlyOnce("abort transaction");
+            Eventually.passes(() ->
+                    assertThat(account.admin("GET", "/audit", "").encode()).containsOnlyOnce("abort transaction"));
 
             young.commitTransaction();
             Eventually.gets(() -> account.admin("GET", list, "").getInteger("total") == 0);
