@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.DeferralOutcome;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.DeferredPage.Part;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,8 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the machine with a model, across snapshots, relocations, moves and soft deletions. */
 class DeferredSimulationTest extends DeferringRig {
@@ -39,8 +41,12 @@ class DeferredSimulationTest extends DeferringRig {
     private final Map<Long, DeferralOutcome> ofPrepared = new HashMap<>();
     private final List<Long> released = new ArrayList<>();
 
+    static LongStream seeds() {
+        return Seeds.from(1, 4);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void eachMessageArrivesOnceOnTimeAndInOrderOrNeverIfItWasDropped(long seed) {
         Random random = new Random(seed);
         for (int step = 0; step < 400; step++) {
