@@ -2,7 +2,7 @@
 """Samples the CPU time of each test JVM with its child processes, for build/times.py. Needs Linux.
 
 Usage: record-cpu.py COMMAND [ARGUMENT…] runs the command, and exits with its status.
-Each line that it appends to target/cpu-samples.tsv has the time, the jar that names the JVM, and its CPU seconds so far.
+It appends to target/cpu-samples.tsv. A line has the time, the jar that names a JVM, and its CPU seconds so far.
 """
 
 import os
@@ -13,7 +13,7 @@ from collections import defaultdict
 from pathlib import Path
 
 SAMPLES = Path(__file__).resolve().parent.parent / "target" / "cpu-samples.tsv"
-PERIOD_SECONDS = 0.25
+PERIOD_SECONDS = 1
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 
 

@@ -8,7 +8,6 @@ import argparse
 import sys
 from collections import defaultdict
 from dataclasses import dataclass
-from itertools import pairwise
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -39,7 +38,8 @@ def read_report(report: Path) -> TestClass:
     # Surefire writes a report when its class ends.
     end = report.stat().st_mtime
     module = str(report.parents[2].relative_to(ROOT))
-    return TestClass(module, report.stem.rpartition(".")[2], Path(jar).name, end - float(suite.get("time", 0)), end, tests)
+    name = report.stem.rpartition(".")[2]
+    return TestClass(module, name, Path(jar).name, end - float(suite.get("time", 0)), end, tests)
 
 
 def add_cpu_time(classes: list[TestClass]) -> dict[str, float]:
@@ -53,13 +53,13 @@ def add_cpu_time(classes: list[TestClass]) -> dict[str, float]:
         if not (own := [each for each in classes if each.jvm == jvm]):
             continue
         modules[own[0].module] += series[0][1]
-        for (start, before), (end, after) in pairwise(series):
+        for (start, before), (end, after) in zip(series, series[1:]):
             # The sum falls if a child leaves the tree of processes.
             used = max(0.0, after - before)
             modules[own[0].module] += used
             overlaps = [max(0.0, min(end, each.end) - max(start, each.start)) for each in own]
             total = max(sum(overlaps), end - start)
-            for each, overlap in zip(own, overlaps, strict=True):
+            for each, overlap in zip(own, overlaps):
                 each.cpu += used * overlap / total
     return modules
 
@@ -85,11 +85,12 @@ def main() -> None:
         elapsed[each.module] += each.end - each.start
     by_module = sorted(((cpu[module], elapsed[module], module) for module in elapsed), reverse=True)
     show("Modules (with the start of their JVMs; some of their classes run at the same time)", by_module)
-    by_class = sorted(((each.cpu, each.end - each.start, f"{each.module} {each.name}") for each in classes), reverse=True)
+    by_class = [(each.cpu, each.end - each.start, f"{each.module} {each.name}") for each in classes]
+    by_class.sort(reverse=True)
     show("Classes (the first class that uses shared nodes pays for their start)", by_class[: options.top])
     print("\nTests (elapsed)")
-    by_test = sorted(((time, f"{each.name}#{test}") for each in classes for test, time in each.tests.items()), reverse=True)
-    for time, name in by_test[: options.tests]:
+    by_test = [(time, f"{each.name}#{test}") for each in classes for test, time in each.tests.items()]
+    for time, name in sorted(by_test, reverse=True)[: options.tests]:
         print(f"{time:8.1f} s  {name}")
     if not any(cpu.values()):
         print("\nNo CPU time was recorded. On Linux, put build/record-cpu.py before the command that runs the tests.")

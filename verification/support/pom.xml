@@ -11,9 +11,22 @@
 
   <artifactId>sluice-test-support</artifactId>
   <name>Sluice test support</name>
-  <description>Code that the tests of all modules share. It needs only the JDK.</description>
+  <description>Code that the tests of all modules share. It needs no other module.</description>
 
   <properties>
     <internal>true</internal>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

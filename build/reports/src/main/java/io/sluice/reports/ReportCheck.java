@@ -16,6 +16,10 @@ public final class ReportCheck {
         TestReports reports = TestReports.read(Path.of(args[0]), Instant.MIN);
         List<String> problems = problems(reports);
         reports.describe(Outcome.DOES_NOT_APPLY, "Does not apply here").forEach(System.out::println);
+        reports.describeLeftOut().forEach(System.out::println);
+        if (reports.count(Outcome.LEFT_OUT) > 0) {
+            System.out.println("These cases are not in the share of this commit. To run them too: .ci/run --all");
+        }
         problems.forEach(System.out::println);
         System.out.println(reports.totals());
         System.exit(problems.isEmpty() ? 0 : 1);

@@ -27,6 +27,7 @@ import org.xml.sax.SAXException;
 record TestReports(List<Result> results, Map<String, List<String>> unreported) {
     private static final int MAX_CAUSE_CHARS = 300;
     private static final String ASSUMPTION = "org.opentest4j.TestAbortedException";
+    private static final String LEFT_OUT = "not in the share of this commit";
     private static final Pattern TEST_METHOD =
             Pattern.compile("^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b", Pattern.MULTILINE);
 
@@ -36,10 +37,12 @@ record TestReports(List<Result> results, Map<String, List<String>> unreported) {
         /** An assumption has failed. Its message says how to get the tool. */
         LACKS_TOOL,
         /** A condition such as {@code @EnabledOnOs} excludes the test. */
-        DOES_NOT_APPLY
+        DOES_NOT_APPLY,
+        /** The case of a sampled test is not in the share of this commit. */
+        LEFT_OUT
     }
 
-    /** @param detail the reason for a skipped test, and the method for any other */
+    /** @param detail the reason for a test that lacks a tool or does not apply, and the method for any other */
     record Result(String className, Outcome outcome, String detail) {}
 
     /** Reads every module, also one that no POM lists. Ignores the reports that were written before {@code since}. */
@@ -78,8 +81,24 @@ record TestReports(List<Result> results, Map<String, List<String>> unreported) {
                 .toList();
     }
 
+    /** Returns a line for each sampled test, with the numbers of the cases that did not run. */
+    List<String> describeLeftOut() {
+        Map<String, List<String>> cases = new TreeMap<>();
+        for (Result result : results) {
+            if (result.outcome() == Outcome.LEFT_OUT) {
+                String test = result.className().replaceFirst(".*[.]", "") + "#"
+                        + result.detail().replaceFirst("[(\\[].*", "");
+                cases.computeIfAbsent(test, none -> new ArrayList<>())
+                        .add(result.detail().replaceFirst(".*\\[(\\d+)]$", "$1"));
+            }
+        }
+        return cases.entrySet().stream()
+                .map(test -> "Left out: " + test.getKey() + ", cases " + String.join(", ", test.getValue()))
+                .toList();
+    }
+
     String totals() {
-        long skippedCount = count(Outcome.LACKS_TOOL) + count(Outcome.DOES_NOT_APPLY);
+        long skippedCount = count(Outcome.LACKS_TOOL) + count(Outcome.DOES_NOT_APPLY) + count(Outcome.LEFT_OUT);
         return count(Outcome.PASSED) + " passed, " + count(Outcome.FAILED) + " failed, " + skippedCount + " skipped";
     }
 
@@ -120,15 +139,18 @@ record TestReports(List<Result> results, Map<String, List<String>> unreported) {
 
     private static Result resultOf(Element testCase) {
         String outerClass = testCase.getAttribute("classname").replaceFirst("[$].*", "");
+        String name = testCase.getAttribute("name");
         if (testCase.getElementsByTagName("skipped").item(0) instanceof Element skipped) {
             String reason =
                     skipped.getTextContent().strip().lines().findFirst().orElse(skipped.getAttribute("message"));
+            if (reason.equals(LEFT_OUT)) {
+                return new Result(outerClass, Outcome.LEFT_OUT, name);
+            }
             return new Result(
                     outerClass,
                     reason.startsWith(ASSUMPTION) ? Outcome.LACKS_TOOL : Outcome.DOES_NOT_APPLY,
                     reason.replace(ASSUMPTION + ": ", "").replace("Assumption failed: ", ""));
         }
-        String name = testCase.getAttribute("name");
         return Stream.of("failure", "error")
                 .flatMap(tag ->
                         Stream.ofNullable(testCase.getElementsByTagName(tag).item(0)))

@@ -69,6 +69,21 @@ final class TestReportsTest {
                 .endsWith(".ci/run");
     }
 
+    @Test
+    void namesTheCasesThatTheShareOfTheCommitLeftOut() throws IOException {
+        String skipped = "<testcase name='runs(int)[%d]' classname='p.AIT'>"
+                + "<skipped message='not in the share of this commit'/></testcase>";
+        write("log/pom.xml", "");
+        write(
+                "log/target/failsafe-reports/TEST-p.AIT.xml",
+                "<testsuite>" + skipped.formatted(1) + skipped.formatted(3) + "</testsuite>");
+        TestReports reports = TestReports.read(root, Instant.MIN);
+
+        assertThat(reports.describeLeftOut()).containsExactly("Left out: AIT#runs, cases 1, 3");
+        assertThat(reports.totals()).isEqualTo("0 passed, 0 failed, 2 skipped");
+        assertThat(problems()).isEmpty();
+    }
+
     private List<String> problems() throws IOException {
         return ReportCheck.problems(TestReports.read(root, Instant.MIN));
     }
