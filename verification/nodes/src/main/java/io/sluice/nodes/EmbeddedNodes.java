@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <p>Clusters that run at the same time need different names. All nodes share the heap and their log output, and cannot
  * be frozen. A killed node writes nothing more to its logs, but a killed leader may still ask a follower to take over.
+ * A busy machine causes no elections among them ({@link ElectionTimeouts}).
  */
 public final class EmbeddedNodes implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
     /** Ignores the heap, the class path and the JVM's flags. */
@@ -39,6 +40,10 @@ public final class EmbeddedNodes implements BeforeAllCallback, BeforeEachCallbac
     };
 
     private static final Duration READY = Duration.ofSeconds(120);
+
+    static {
+        ElectionTimeouts.watch();
+    }
 
     private final int count;
     private final String[] flags;

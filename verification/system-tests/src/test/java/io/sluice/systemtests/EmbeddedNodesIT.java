@@ -10,6 +10,8 @@ import io.sluice.nodes.EmbeddedNodes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,23 @@ class EmbeddedNodesIT {
         assertThat(logged.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .contains("log control was not closed cleanly: the node was killed");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aStallOfTheMachineCausesNoElection(@TempDir Path dir) throws Exception {
+        try (TestCluster cluster =
+                TestCluster.start(dir, "--cluster-name=stalled", "--log-shards=1", TestCluster.LEADERS_STAY)) {
+            cluster.heal();
+            cluster.onboard(0, "before", "orders/created");
+            Elections before = Elections.of(cluster.local());
+
+            String stall = "kill -STOP $PPID; sleep 3; kill -CONT $PPID";
+            assertThat(new ProcessBuilder("sh", "-c", stall).start().waitFor()).isZero();
+            cluster.onboard(0, "after", "orders/created");
+
+            assertThat(Elections.of(cluster.local())).isEqualTo(before);
+        }
     }
 
     @Test

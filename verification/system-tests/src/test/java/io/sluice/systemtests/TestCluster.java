@@ -29,7 +29,7 @@ final class TestCluster implements AutoCloseable {
     /** Opening a publisher or consumer outlasts an election and a stall. A dial to a frozen node takes as long. */
     static final long CONNECT_TIMEOUT_MS = 15_000;
 
-    /** A flag for nodes: the balance moves no leader during a test. Elections still happen. */
+    /** A flag for nodes: the balance moves no leader during a test. */
     static final String LEADERS_STAY = "--cluster-balance-after-ms=1h";
 
     private static final Duration READY = Duration.ofSeconds(120);
