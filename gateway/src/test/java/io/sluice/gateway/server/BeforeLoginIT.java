@@ -12,6 +12,7 @@ import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
+import io.sluice.testsupport.Sleep;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxTest;
@@ -94,7 +95,7 @@ final class BeforeLoginIT {
             while (open) {
                 try {
                     trickling.getOutputStream().write("X-A: b\r\n".getBytes(US_ASCII));
-                    Thread.sleep(10);
+                    Sleep.ms(10, "the client is slow");
                 } catch (SocketException closed) {
                     open = false;
                 }

@@ -7,6 +7,7 @@ import io.sluice.gateway.testkit.GatewayVertx;
 import io.sluice.gateway.testkit.TestGateway;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.metrics.Event;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxTest;
@@ -71,9 +72,7 @@ final class HeldRequestIT {
     @Test
     void theUsualTimeoutOutlastsTheRateAndACallerThatHangsUpLeavesAnEvent() throws Exception {
         assertThatThrownBy(() -> request("", 7)).isInstanceOf(HttpTimeoutException.class);
-        while (timeouts().isEmpty()) {
-            Thread.sleep(10);
-        }
+        Eventually.holds("the event", () -> !timeouts().isEmpty());
         assertThat(timeouts()).singleElement().asString().contains("a caller hung up", LIMIT);
     }
 }

@@ -26,6 +26,7 @@ import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.protocol.frame.Throttled;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxTest;
@@ -135,10 +136,10 @@ final class TcpIT {
                 feeder.next(Confirm.class);
             }
             // The stall is noticed on the node's own clock, however long that takes here.
-            while (node.shards.detached() == 0) {
+            Eventually.holds("the end of the stalled consumer", () -> {
                 feeder.send(new Heartbeat());
-                Thread.sleep(10);
-            }
+                return node.shards.detached() > 0;
+            });
             stuck.awaitEnd();
         }
     }

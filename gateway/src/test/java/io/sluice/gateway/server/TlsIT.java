@@ -14,6 +14,7 @@ import io.sluice.protocol.frame.Connected;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.ProducerOpened;
+import io.sluice.testsupport.Eventually;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.ProvidedBy;
 import io.vertx.junit5.VertxTest;
@@ -126,13 +127,8 @@ final class TlsIT {
                 SocketClient plain = SocketClient.to(node.gateway.tcpPort())) {
             plain.sendBytes(new byte[] {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0})
                     .awaitEnd();
-            for (int left = 500;
-                    left > 0 && node.meters.events().find(null, any -> true, 1).isEmpty();
-                    left--) {
-                Thread.sleep(10);
-            }
-            assertThat(node.meters.events().find(null, any -> true, 10))
-                    .anyMatch(event -> event.text().contains("without TLS"));
+            Eventually.passes(() -> assertThat(node.meters.events().find(null, any -> true, 10))
+                    .anyMatch(event -> event.text().contains("without TLS")));
         }
     }
 

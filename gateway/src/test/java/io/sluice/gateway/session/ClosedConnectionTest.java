@@ -9,6 +9,7 @@ import io.sluice.protocol.frame.Ack;
 import io.sluice.protocol.frame.OpenProducer;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.protocol.frame.Subscribe;
+import io.sluice.testsupport.Eventually;
 import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,11 +53,10 @@ final class ClosedConnectionTest {
         WeakReference<Object> link = closeBusy(resumable);
         // What is overdue is looked through now and then.
         harness.time.pass(RetransmissionQueue.SWEEP_MS);
-        for (int i = 0; i < 50 && link.get() != null; i++) {
+        Eventually.holds("the collection of the link", () -> {
             System.gc();
-            Thread.sleep(10);
-        }
-        assertThat(link.get()).isNull();
+            return link.refersTo(null);
+        });
         assertThat(harness.loop.shards().senders().size()).isPositive();
     }
 
