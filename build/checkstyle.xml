@@ -28,6 +28,16 @@
     <property name="id" value="terminal"/>
   </module>
 
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="[\\/]src[\\/]main[\\/]"/>
+    <property name="id" value="waiting"/>
+  </module>
+  <module name="RegexpMultiline">
+    <property name="id" value="waiting"/>
+    <property name="format" value="while \([^;{]*\) \{\s*Sleep\.[^;]*;\s*}"/>
+    <property name="message" value="This loop polls: wait with Eventually."/>
+  </module>
+
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="50"/>
@@ -57,6 +67,13 @@
       <property name="format" value="System\.(out|err)\b"/>
       <property name="ignoreComments" value="true"/>
       <property name="message" value="Log instead: only app, cli and benchmark talk to a person on a terminal."/>
+    </module>
+
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="waiting"/>
+      <property name="format" value="\b(sleep|parkNanos)\("/>
+      <property name="ignoreComments" value="true"/>
+      <property name="message" value="A test waits for a state with Eventually, and lets time pass with Sleep."/>
     </module>
 
     <!-- 0 stands for no version, and every node knows version 1. -->

@@ -43,6 +43,11 @@ source_file metrics $P.LongTest test <<<"package $P;
 final class LongTest { void f() {
 $(for i in $(seq 51); do echo "int v$i = $i;"; done)
 } }"
+source_file metrics $P.SleepsTest test <<<"package $P;
+final class SleepsTest { void f() throws Exception { Thread.sleep(1); } }"
+source_file metrics $P.PollsTest test <<<"package $P;
+final class PollsTest { volatile boolean done; void f() { while (!done) { Sleep.ms(1, \"\"); } } }"
+planted metrics $P.Pauses 'void f() throws Exception { Thread.sleep(1); }'
 planted cli io.sluice.cli.Prints 'void f() { System.out.println(); }'
 planted cli io.sluice.cli.ManyParameters 'void f(int a, int b, int c, int d, int e, int f, int g) {}'
 
@@ -55,6 +60,9 @@ tolerates "a record's canonical constructor with 7" 'WideRecord'
 because "star import" 'Star\.java.*AvoidStarImport'
 because "import of JDK internals" 'Internal\.java.*IllegalImport'
 because "a bare format digit" 'Digit\.java.*FormatFeature'
+because "a bare sleep in a test" 'SleepsTest\.java.*with Sleep'
+because "a polling loop in a test" 'PollsTest\.java.*with Eventually'
+tolerates "a sleep outside tests" 'Pauses\.java'
 because "tab" 'Tab\.java.*FileTabCharacter'
 because "System.out outside app, cli and benchmark" 'Prints\.java.*terminal|Prints\.java.*Log instead'
 because "package without package-info" 'JavadocPackage'
