@@ -47,8 +47,7 @@ record PausedTableCases(Rig rig, String jdbc) {
             ConnectorStatus status = set.statuses().get(0);
             awaitCopies(set, copy, "items", "links", "parts");
             assertThat(sql(copy, "TABLE large")).containsExactly("1|old");
-            eventually(() ->
-                    assertThat(status.pausedTables()).containsOnlyKeys("public.loose", "public.child", "public.large"));
+            awaitPaused(status, "public.loose", "public.child", "public.large");
             assertThat(status.summary()).startsWith("capture: active: ").contains("loose has no primary key: add");
             assertThat(new StatusPages(set.statuses()).metrics())
                     .contains("paused{connector=\"capture\",table=\"public.child\",reason=\"its foreign keys");
@@ -64,7 +63,7 @@ record PausedTableCases(Rig rig, String jdbc) {
                     DROP INDEX pair; ALTER TABLE links DROP CONSTRAINT links_n_key; DELETE FROM items WHERE id = 2;
                     ALTER TABLE child ADD "ID" INT; INSERT INTO items VALUES (3, 'c')""");
             awaitCopies(set, copy, "items");
-            eventually(() -> assertThat(status.pausedTables()).containsOnlyKeys("public.links", "public.child"));
+            awaitPaused(status, "public.links", "public.child");
             sql(jdbc, """
                     INSERT INTO links VALUES (6, 3, 6); ALTER TABLE links ADD id SERIAL PRIMARY KEY;
                     ALTER TABLE child DROP "ID\"""");
@@ -148,5 +147,9 @@ record PausedTableCases(Rig rig, String jdbc) {
                     .as("%s: %s", table, set.statuses())
                     .containsExactlyInAnyOrderElementsOf(rows));
         }
+    }
+
+    private static void awaitPaused(ConnectorStatus status, String... tables) {
+        eventually(() -> assertThat(status.pausedTables()).containsOnlyKeys(tables));
     }
 }
