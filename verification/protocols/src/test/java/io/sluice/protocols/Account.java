@@ -112,23 +112,23 @@ public final class Account implements AutoCloseable {
 
     /** A client of SQS with a new key for the queues of a group. The caller closes it. */
     public SqsClient sqs(String group, int port) throws IOException {
-        JsonObject key = admin(
-                "POST",
-                "/keys",
-                JsonObject.of(
-                                "name",
-                                "sdk",
-                                "permissions",
-                                List.of("publish:*/*", "consume:*/*"),
-                                "signing",
-                                Map.of("group", group))
-                        .encode());
+        return sqs(newSigningKey("sdk", group, "publish:*/*", "consume:*/*"), port);
+    }
+
+    static SqsClient sqs(AwsBasicCredentials credentials, int port) {
         return SqsClient.builder()
                 .endpointOverride(URI.create("http://" + HOST + ":" + port))
                 .region(Region.EU_WEST_1)
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(
-                        key.getJsonObject("signing").getString("accessKeyId"), key.getString("key"))))
+                .credentialsProvider(StaticCredentialsProvider.create(credentials))
                 .build();
+    }
+
+    AwsBasicCredentials newSigningKey(String keyName, String group, String... permissions) throws IOException {
+        JsonObject wanted =
+                JsonObject.of("name", keyName, "permissions", List.of(permissions), "signing", Map.of("group", group));
+        JsonObject made = admin("POST", "/keys", wanted.encode());
+        return AwsBasicCredentials.create(
+                made.getJsonObject("signing").getString("accessKeyId"), made.getString("key"));
     }
 
     /** The index of the running node that leads a group's shard; waits for an election. */

@@ -2,6 +2,7 @@ package io.sluice.protocols;
 
 import java.util.Comparator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.ClassDescriptor;
 import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.ClassOrdererContext;
 
@@ -9,7 +10,10 @@ import org.junit.jupiter.api.ClassOrdererContext;
 public final class ClusterClassesFirst implements ClassOrderer {
     @Override
     public void orderClasses(ClassOrdererContext context) {
-        context.getClassDescriptors().sort(Comparator.comparing(each -> !needsCluster(each.getTestClass())));
+        // TurnedAwayIT kills two nodes, which need no restart if it is the last class in the cluster.
+        context.getClassDescriptors()
+                .sort(Comparator.comparing((ClassDescriptor each) -> !needsCluster(each.getTestClass()))
+                        .thenComparing(each -> each.getTestClass() == TurnedAwayIT.class));
     }
 
     static boolean needsCluster(Class<?> tests) {

@@ -34,6 +34,9 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
     /** Vert.x encrypts each TLS key for a store in memory, with 10,000 rounds by default. */
     private static final List<String> CHEAP_KEY_STORE = List.of("-Dkeystore.pkcs12.keyPbeIterationCount=1");
 
+    /** Otherwise the balance could move a leader between a test's choice of a node and the kill. */
+    private static final List<String> LEADERS_STAY = List.of("--cluster-balance-after-ms=1h");
+
     private static final List<String> PLAIN = List.of(
             "--amqp-port=0", "--mqtt-port=0", "--kafka-port=0", "--log-shards=2", "--gateway-connect-timeout-ms=60s");
     private static final SluiceExtension NODE = SluiceExtension.nodes(
@@ -63,6 +66,7 @@ public final class SharedNodes implements ParameterResolver, AfterAllCallback {
                                 "--rocketmq-tls-port=0",
                                 "--rocketmq-tls-advertised-address=" + ROCKETMQ_BALANCER.address()))
                         .withFlags(List.of("--pulsar-port=0", "--gateway-tls-ports=dedicated"))
+                        .withFlags(LEADERS_STAY)
                         .withFlags(NodeTls.flags())
                         .withJvmFlags(CHEAP_KEY_STORE));
     }

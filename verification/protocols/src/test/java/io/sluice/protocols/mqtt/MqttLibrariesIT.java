@@ -16,25 +16,23 @@ import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
-import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.testsupport.Eventually;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Real clients: on one node, over their tenant's limits, and with the node of their sessions killed. */
+/** Real clients on one node, also over their tenant's limits. */
 @ExtendWith(SharedNodes.class)
 final class MqttLibrariesIT {
-    private static final int COUNT = 100;
+    static final int COUNT = 100;
 
-    private static final List<Integer> ALL = IntStream.range(0, COUNT).boxed().toList();
+    static final List<Integer> ALL = IntStream.range(0, COUNT).boxed().toList();
 
-    private static Mqtt5ClientBuilder hive(Account account, int port) {
+    static Mqtt5ClientBuilder hive(Account account, int port) {
         return Mqtt5Client.builder()
                 .identifier("hive")
                 .serverHost(Account.HOST)
@@ -49,17 +47,17 @@ final class MqttLibrariesIT {
         Eventually.gets(() -> account.admin("PUT", "", "{\"plan\":\"unlimited\",\"limits\":" + limits + "}"));
     }
 
-    private static void limitRate(Account account, int perSecond) {
+    static void limitRate(Account account, int perSecond) {
         limit(account, "{\"publish.messagesPerSecond\":{\"rate\":" + perSecond + ",\"burst\":10}}");
     }
 
-    private static void awaitAll(List<Integer> received) {
+    static void awaitAll(List<Integer> received) {
         Eventually.gets(() -> received.containsAll(ALL));
         assertThat(received).isEqualTo(ALL);
     }
 
     /** Subscribes to the topic {@code hive}, in a session that is kept. */
-    private static List<Integer> listen(Mqtt5BlockingClient client) {
+    static List<Integer> listen(Mqtt5BlockingClient client) {
         List<Integer> received = new CopyOnWriteArrayList<>();
         client.toAsync()
                 .publishes(
@@ -70,7 +68,7 @@ final class MqttLibrariesIT {
         return received;
     }
 
-    private static void publishAll(Mqtt5BlockingClient client) {
+    static void publishAll(Mqtt5BlockingClient client) {
         for (int i : ALL) {
             var unused = client.toAsync()
                     .publishWith()
@@ -151,7 +149,7 @@ final class MqttLibrariesIT {
         }
     }
 
-    private static String mosquitto(Account account, String tool, int port, String arguments) throws Exception {
+    static String mosquitto(Account account, String tool, int port, String arguments) throws Exception {
         return ClientScript.program(
                         account,
                         "mosquitto_" + tool,
@@ -159,13 +157,6 @@ final class MqttLibrariesIT {
                                         + arguments)
                                 .split(" "))
                 .finish();
-    }
-
-    /** The tool ends if its CONNECT is refused, as it is during an election. It has taken no message then. */
-    private static String subscribeInCluster(Account account, int port, String arguments) {
-        return Eventually.despite(
-                failure -> String.valueOf(failure.getMessage()).contains("broker unavailable"),
-                () -> mosquitto(account, "sub", port, arguments));
     }
 
     @Test
@@ -183,55 +174,5 @@ final class MqttLibrariesIT {
                 "-V 5 -q 1 -r -t r -m kept -D publish user-property k 1 -D publish user-property k 2");
         assertThat(mosquitto(account, "sub", port, "-V 5 -t r -C 1 -F %p,%r,%P"))
                 .isEqualTo("kept,1,k:1 k:2\n");
-    }
-
-    @Test
-    @InCluster
-    void allClientsGetEachMessageOnceWhenTheirNodeIsKilled(Account account) throws Exception {
-        Eventually.gets(() -> account.admin(
-                "PUT",
-                "/groups/mqtt",
-                "{\"form\":\"topic\",\"queues\":[{\"name\":\"topics\",\"keySyntax\":\"mqtt\"}]}"));
-        // The publishes take ten seconds then, so the kill finds them at every step.
-        limitRate(account, 40);
-        int doomed = account.leaderOf("mqtt");
-        int first = account.port("mqtt", doomed);
-        int second = account.port("mqtt", (doomed + 1) % 3);
-        subscribeInCluster(account, first, "-i tool -c -q 2 -t paho -E");
-        AtomicBoolean running = new AtomicBoolean(true);
-        Mqtt5BlockingClient hive = hive(account, first)
-                .addDisconnectedListener(context -> context.getReconnector()
-                        .reconnect(running.get())
-                        .delay(200, TimeUnit.MILLISECONDS)
-                        .transportConfig()
-                        .serverPort(second)
-                        .applyTransportConfig())
-                .buildBlocking();
-        try (PahoDevice paho = new PahoDevice(account, "tcp://127.0.0.1:" + first, "tcp://127.0.0.1:" + second);
-                ClientScript js = ClientScript.node(account, "mqtt-numbers.mjs", "mqtt", "" + first, "" + second);
-                ClientScript python =
-                        ClientScript.python(account, "paho", "mqtt_numbers.py", "" + first, "" + second)) {
-            List<Integer> received = listen(hive);
-            js.await("subscribed");
-            python.await("subscribed");
-            js.tell("go");
-            python.tell("go");
-            paho.publish(COUNT);
-            publishAll(hive);
-            Eventually.gets(() -> received.size() > 5);
-            account.kill(doomed);
-
-            awaitAll(received);
-            assertThat(js.finish()).contains(ALL.toString());
-            assertThat(python.finish()).contains(ALL.toString());
-            assertThat(subscribeInCluster(account, second, "-i tool -c -q 2 -t paho -C " + COUNT)
-                            .lines()
-                            .map(Integer::valueOf))
-                    .isEqualTo(ALL);
-            awaitAll(paho.received);
-        } finally {
-            running.set(false);
-            var unused = hive.toAsync().disconnect();
-        }
     }
 }

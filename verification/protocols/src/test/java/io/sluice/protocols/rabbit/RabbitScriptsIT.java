@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
 import io.sluice.protocols.ClientScript;
-import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sampled;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** amqplib, pika and Celery. The scripts hold the assertions. */
 @ExtendWith(SharedNodes.class)
 class RabbitScriptsIT {
-    private static ClientScript start(Account account, String client, String... arguments) throws IOException {
+    static ClientScript start(Account account, String client, String... arguments) throws IOException {
         return client.equals("amqplib")
                 ? ClientScript.node(account, "rabbit/amqplib.mjs", arguments)
                 : ClientScript.python(account, client, "rabbit/with_" + client + ".py", arguments);
@@ -27,6 +26,7 @@ class RabbitScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"amqplib", "pika", "celery"})
+    @Sampled(oneIn = 3)
     void worksWithItsDefaults(String client, Account account) throws Exception {
         account.admin("PATCH", "", JsonObject.of("plan", "standard").encode());
         assertThat(start(account, client, "features").finish()).contains("passed");
@@ -35,6 +35,7 @@ class RabbitScriptsIT {
 
     @ParameterizedTest
     @CsvSource({"amqplib, 3", "pika, 3", "celery, 10"})
+    @Sampled(oneIn = 3)
     void waitsForRatesAndIsToldOfQuotas(String client, int queues, Account account) throws Exception {
         JsonObject limits = JsonObject.of(
                 "publish.messagesPerSecond", 100, "operations.perSecond", 30, "queues", queues, "messageBytes", 10_000);
@@ -47,24 +48,5 @@ class RabbitScriptsIT {
     void aRestartedCeleryWorkerRunsTasksBesideOneWithACountdown(Account account) throws Exception {
         account.admin("PATCH", "", JsonObject.of("plan", "standard").encode());
         assertThat(start(account, "celery", "crash").finish()).contains("passed");
-    }
-
-    @Test
-    @InCluster
-    void allContinueWhenTheirNodeAndLeaderIsKilled(Account account) throws Exception {
-        Eventually.gets(() -> account.admin("PUT", "/groups/amqp", "{}"));
-        String leader = Integer.toString(account.leaderOf("amqp"));
-        try (ClientScript amqplib = start(account, "amqplib", "failover");
-                ClientScript pika = start(account, "pika", "failover", leader);
-                ClientScript celery = start(account, "celery", "failover", leader)) {
-            List<ClientScript> clients = List.of(amqplib, pika, celery);
-            for (ClientScript client : clients) {
-                client.await("running");
-            }
-            account.killLeaderOf("amqp");
-            for (ClientScript client : clients) {
-                assertThat(client.finish()).contains("passed");
-            }
-        }
     }
 }

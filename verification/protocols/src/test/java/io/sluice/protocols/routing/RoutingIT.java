@@ -7,11 +7,9 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
-import io.sluice.local.LocalNode;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.RabbitArguments;
 import io.sluice.protocols.Account;
-import io.sluice.protocols.InCluster;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
@@ -35,11 +33,11 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 class RoutingIT {
     private static final long PATIENCE_MS = 60_000;
 
-    private static Connection connect(Account account) throws Exception {
+    static Connection connect(Account account) throws Exception {
         return SameAsRabbitIT.connect(account.url("amqp"));
     }
 
-    private static void publish(Channel channel, String exchange, String key, int count) throws Exception {
+    static void publish(Channel channel, String exchange, String key, int count) throws Exception {
         channel.confirmSelect();
         for (int i = 0; i < count; i++) {
             channel.basicPublish(
@@ -263,53 +261,5 @@ class RoutingIT {
         Eventually.gets(() -> account.admin("GET", "/groups/amqp/bindings", "")
                 .getJsonArray("bindings")
                 .isEmpty());
-    }
-
-    @Test
-    @InCluster
-    void deadLettersPassAChainOnceAndInOrderWhileTheLeaderDies(Account account) throws Exception {
-        int count = 200;
-        int hops = 6;
-        try (Connection connection = connect(account)) {
-            Channel channel = connection.createChannel();
-            for (int i = 0; i <= hops; i++) {
-                channel.queueDeclare(
-                        "q" + i,
-                        true,
-                        false,
-                        false,
-                        i == hops
-                                ? null
-                                : Map.of(
-                                        "x-message-ttl",
-                                        200,
-                                        "x-dead-letter-exchange",
-                                        "amq.direct",
-                                        "x-dead-letter-routing-key",
-                                        "to" + (i + 1)));
-                channel.queueBind("q" + i, "amq.direct", "to" + i);
-            }
-            publish(channel, "amq.direct", "to0", count);
-        }
-        account.killLeaderOf("amqp");
-        Eventually.gets(() -> {
-            try (Connection connection = connect(account)) {
-                return connection.createChannel().messageCount("q" + hops) >= count;
-            }
-        });
-        for (LocalNode node : account.cluster().nodes()) {
-            Eventually.gets(() -> !node.alive()
-                    || node.admin("GET", "/v1/tenants/" + account.name() + "/groups/amqp/bindings", "")
-                            .contains("to6"));
-        }
-        try (Connection connection = connect(account)) {
-            Channel channel = connection.createChannel();
-            for (int i = 0; i < count; i++) {
-                GetResponse got = Eventually.gets(() -> channel.basicGet("q" + hops, true));
-                assertThat(ByteBuffer.wrap(got.getBody()).getInt()).isEqualTo(i);
-                assertThat((List<?>) got.getProps().getHeaders().get("x-death")).hasSize(hops);
-            }
-            assertThat(channel.messageCount("q" + hops)).isZero();
-        }
     }
 }

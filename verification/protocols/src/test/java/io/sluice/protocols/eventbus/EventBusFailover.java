@@ -4,8 +4,7 @@ import static io.sluice.protocols.eventbus.BridgeSocket.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
-import io.sluice.protocols.InCluster;
-import io.sluice.protocols.SharedNodes;
+import io.sluice.protocols.SharedKill;
 import io.sluice.protocols.eventbus.BridgeSocket.Wire;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
@@ -13,23 +12,19 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients of the event-bus bridge go on without registering again when another node, their queue's leader, dies. */
-@Timeout(180)
-@ExtendWith(SharedNodes.class)
-class EventBusFailoverIT {
+public final class EventBusFailover implements SharedKill.Scenario {
     private static final int COUNT = 40;
 
-    @Test
-    @InCluster
-    void handlersGetEveryMessageAfterTheLeaderIsKilled(Account account) throws Exception {
+    @Override
+    public void run(SharedKill shared) throws Exception {
+        Account account = shared.newAccount();
         Eventually.gets(() -> account.admin("PUT", "/groups/eventbus", """
                 {"queues": [{"name": "jobs"}, {"name": "news", "form": "topic"}]}"""));
-        int leader = account.leaderOf("eventbus");
-        int port = URI.create(account.cluster().node((leader + 1) % 3).http()).getPort();
+        shared.awaitTurn();
+        int port = URI.create(account.cluster().node((shared.victim() + 1) % 3).http())
+                .getPort();
         String login = BridgeSocket.login(account.name(), account.key());
         try (BridgeSocket sender = new BridgeSocket(Wire.SOCKJS, port);
                 BridgeSocket worker = new BridgeSocket(Wire.SOCKJS, port);
@@ -41,7 +36,7 @@ class EventBusFailoverIT {
             store(sender, login, 0, COUNT / 2);
             JsonObject got = worker.next();
 
-            account.kill(leader);
+            shared.kill();
             store(sender, login, COUNT / 2, COUNT);
 
             for (int i = 0; i < COUNT; i++) {

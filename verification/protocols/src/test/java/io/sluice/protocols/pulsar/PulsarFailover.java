@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocols.Account;
-import io.sluice.protocols.InCluster;
+import io.sluice.protocols.SharedKill;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.testsupport.Eventually;
 import io.sluice.testsupport.Sleep;
@@ -36,16 +36,9 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.impl.MessageImpl;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Java clients with their defaults know one address of three nodes, and lose their node. The plan is the default. */
-@InCluster
-@Timeout(300)
-@ExtendWith(SharedNodes.class)
-final class PulsarClusterIT {
+public final class PulsarFailover implements SharedKill.Scenario {
     private static final String TOPIC = "orders";
 
     /** The producer stays so close to the slowest subscription, so that a slow machine gets no more work. */
@@ -60,20 +53,17 @@ final class PulsarClusterIT {
     private volatile boolean producing = true;
     private volatile boolean consuming = true;
 
-    @AfterEach
-    void stopApplications() {
-        threads.shutdownNow();
+    @Override
+    public void run(SharedKill shared) throws Exception {
+        try {
+            runApplications(shared);
+        } finally {
+            threads.shutdownNow();
+        }
+        assertTheJudgeFindsPlantedFaults();
     }
 
-    @Test
-    void clientsLoseNothingWithAFollower(Account account) throws Exception {
-        run(account, 1);
-    }
-
-    @Test
-    void clientsLoseNothingWithTheLeaderAndTheJudgeFindsPlantedFaults(Account account) throws Exception {
-        run(account, 0);
-
+    private void assertTheJudgeFindsPlantedFaults() {
         for (History real : histories) {
             List<History.Event> lacking = real.events().stream()
                     .filter(event -> event.number() != 100)
@@ -97,12 +87,12 @@ final class PulsarClusterIT {
         return new History(real.type(), planted).faults(confirmed);
     }
 
-    /** @param afterLeader how many places after the shard's leader the clients' node comes */
-    private void run(Account account, int afterLeader) throws Exception {
+    private void runApplications(SharedKill shared) throws Exception {
+        Account account = shared.newAccount();
         account.admin("PATCH", "", "{\"plan\":\"standard\"}");
         account.admin("PUT", "/groups/pulsar", "{}");
         String key = account.newKey("all", "publish:*/*", "consume:*/*", "manage:*/*");
-        int victim = (account.leaderOf("pulsar") + afterLeader) % 3;
+        int victim = shared.victim();
         balance(account, node -> node == victim);
         ClientBuilder builder = PulsarClient.builder()
                 .serviceUrl("pulsar://" + SharedNodes.PULSAR_BALANCER.address())
@@ -114,11 +104,12 @@ final class PulsarClusterIT {
             }
             Producer<Integer> producer =
                     client.newProducer(Schema.INT32).topic(TOPIC).create();
+            shared.awaitTurn();
             Future<?> production = threads.submit(() -> produce(producer));
             await(history -> highest.get(history.type()) >= 500);
 
             balance(account, node -> true);
-            account.kill(victim);
+            shared.kill();
             int later = sentCount.get() + 1_000;
             await(history -> highest.get(history.type()) > later);
             producing = false;

@@ -1,9 +1,9 @@
-package io.sluice.sqs;
+package io.sluice.protocols;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.local.LocalCluster;
-import io.sluice.testkit.SluiceExtension;
+import io.sluice.local.LocalNode;
 import io.sluice.testsupport.Eventually;
 import io.sluice.testsupport.Sleep;
 import io.vertx.core.json.JsonObject;
@@ -25,21 +25,20 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
 import software.amazon.awssdk.services.sqs.model.SqsException;
 
 /** Producers and consumers of the SDK on each node of a cluster, while the leader is killed and the group moves. */
+@InCluster
 @Timeout(300)
-final class FailoverIT {
-    @RegisterExtension
-    static final SluiceExtension NODES = SluiceExtension.nodes(3, "--log-shards", "2");
-
-    private static final String GROUP = "/v1/tenants/shop/groups/jobs";
+@ExtendWith(SharedNodes.class)
+final class SqsFailoverIT {
+    private static final String GROUP = "/groups/jobs";
     private static final int STEP_MESSAGES = 100;
 
     private final List<SqsClient> clients = new ArrayList<>();
@@ -63,14 +62,14 @@ final class FailoverIT {
     }
 
     @Test
-    void confirmedMessagesAndReceiptsSurviveAKillARestartAndAMove(LocalCluster cluster) throws Exception {
-        SqsAccess access = SqsAccess.make(cluster, "shop");
-        cluster.nodes().forEach(node -> clients.add(access.client(URI.create(node.http()), Region.EU_WEST_1)));
+    void confirmedMessagesAndReceiptsSurviveAKillARestartAndAMove(Account account) throws Exception {
+        LocalCluster cluster = account.cluster();
+        connectToEachNode(account);
         String held = fillFifoQueue();
         startLoad(createQueue("load", Map.of()));
         awaitProgress();
-        int shard = shard(cluster);
-        int leader = leader(cluster, shard);
+        int shard = shard(account);
+        int leader = account.leaderOf("jobs");
         List<Message> taken = insist(
                         leader,
                         sqs -> sqs.receiveMessage(request ->
@@ -88,8 +87,8 @@ final class FailoverIT {
         awaitProgress();
         delete(leader, held, taken.get(1));
 
-        await(() -> beginsMove(cluster, 1 - shard));
-        await(() -> shard(cluster) != shard);
+        await(() -> beginsMove(account, 1 - shard));
+        await(() -> shard(account) != shard);
         awaitProgress();
         delete((leader + 2) % 3, held, taken.get(2));
 
@@ -98,14 +97,21 @@ final class FailoverIT {
         rethrow(producers);
     }
 
+    private void connectToEachNode(Account account) {
+        Eventually.answered(() -> account.admin("PUT", GROUP, "{}"));
+        // An attempt that got 503 may have created its key, so each has another name.
+        AtomicInteger attempts = new AtomicInteger();
+        AwsBasicCredentials credentials = Eventually.answered(() -> account.newSigningKey(
+                "sdk-" + attempts.incrementAndGet(), "jobs", "publish:*/*", "consume:*/*", "manage:*/*"));
+        for (LocalNode node : account.cluster().nodes()) {
+            clients.add(Account.sqs(credentials, URI.create(node.http()).getPort()));
+        }
+    }
+
     /** An election may lose the answer to a request that took effect. */
-    private static boolean beginsMove(LocalCluster cluster, int shard) throws IOException {
+    private static boolean beginsMove(Account account, int shard) throws IOException {
         try {
-            cluster.node(0)
-                    .admin(
-                            "POST",
-                            GROUP + "/move",
-                            JsonObject.of("shard", shard).encode());
+            account.admin("POST", GROUP + "/move", JsonObject.of("shard", shard).encode());
         } catch (IOException e) {
             String answer = String.valueOf(e.getMessage());
             if (answer.contains(": 503 ")) {
@@ -258,20 +264,7 @@ final class FailoverIT {
         }
     }
 
-    private static int shard(LocalCluster cluster) throws IOException {
-        return new JsonObject(cluster.node(0).admin("GET", GROUP, "")).getInteger("shard");
-    }
-
-    private int leader(LocalCluster cluster, int shard) throws Exception {
-        while (true) {
-            for (Object each : new JsonObject(cluster.node(0).admin("GET", "/v1/cluster", "")).getJsonArray("shards")) {
-                JsonObject log = (JsonObject) each;
-                if (log.getString("name").equals("shard-" + shard)
-                        && !log.getString("leader").isEmpty()) {
-                    return cluster.index(log.getString("leader"));
-                }
-            }
-            steps.acquire();
-        }
+    private static int shard(Account account) throws IOException {
+        return account.admin("GET", GROUP, "").getInteger("shard");
     }
 }
