@@ -3,7 +3,10 @@ package io.sluice.protocols;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.local.JvmOptions;
 import io.sluice.testsupport.Eventually;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 /**
  * A running client outside the JVM, mostly a script in {@code src/test/clients}. Its test is skipped where the client
@@ -70,20 +75,40 @@ public final class ClientScript implements AutoCloseable {
         Path jars = Path.of("../../target", peer).toAbsolutePath();
         assumeTrue(Files.isDirectory(jars), "not tested: build/tools.sh has not installed the jars of " + peer);
         ClientScript client = new ClientScript();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Duser.home=" + client.folder));
+        String classPath = client.compile(SCRIPTS.resolve(script), jars);
+        List<String> command = new ArrayList<>(briefJava());
+        command.addAll(List.of("-Xmx256m", "-Duser.home=" + client.folder));
         command.addAll(options);
         command.addAll(List.of(
-                "--source",
-                "17",
-                "-cp",
-                jars.resolve("*").toString(),
-                SCRIPTS.resolve(script).toString()));
+                "-cp", classPath, Path.of(script).getFileName().toString().replace(".java", "")));
         return client.start(account, command, arguments.toArray(String[]::new));
+    }
+
+    /** Runs {@code java} with these arguments. */
+    public static ClientScript java(Account account, List<String> arguments) throws IOException {
+        return new ClientScript().start(account, briefJava(), arguments.toArray(String[]::new));
+    }
+
+    private static List<String> briefJava() {
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        return Stream.concat(Stream.of(java.toString()), JvmOptions.BRIEF.stream())
+                .toList();
+    }
+
+    /** Returns the program's class path. A child JVM would spend seconds on loading a compiler of its own. */
+    private String compile(Path source, Path jars) throws IOException {
+        String classes = Files.createDirectory(folder.resolve("classes")).toString();
+        String libraries;
+        try (Stream<Path> files = Files.list(jars)) {
+            libraries = files.map(Path::toString)
+                    .filter(file -> file.endsWith(".jar"))
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        String[] arguments = {"-proc:none", "-source", "17", "-d", classes, "-cp", libraries, source.toString()};
+        int exitCode = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments);
+        assertThat(exitCode).as(errors.toString(StandardCharsets.UTF_8)).isZero();
+        return classes + File.pathSeparator + libraries;
     }
 
     /** A program in {@code /usr/bin}. */

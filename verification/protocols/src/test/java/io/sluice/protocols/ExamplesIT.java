@@ -8,6 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,17 +36,10 @@ class ExamplesIT {
 
     @Test
     void binaryExampleRuns() throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        receivesAndAcks(ClientScript.program(
+        String classPath = System.getProperty("java.class.path");
+        receivesAndAcks(ClientScript.java(
                 account,
-                "env",
-                "CLASSPATH=" + System.getProperty("java.class.path"),
-                java,
-                "-XX:TieredStopAtLevel=1",
-                file("Binary.java"),
-                account.node().tcp(),
-                account.name(),
-                key));
+                List.of("-cp", classPath, file("Binary.java"), account.node().tcp(), account.name(), key)));
     }
 
     @Test

@@ -133,12 +133,11 @@ class KafkaLibrariesIT {
         try (Writer out = Files.newBufferedWriter(login)) {
             KafkaClients.properties(account).store(out, null);
         }
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> all = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", JARS + "/*"));
+        List<String> all = new ArrayList<>(List.of("-cp", JARS + "/*"));
         all.addAll(List.of("org.apache.kafka.tools." + name, "--command-config", login.toString()));
         all.addAll(List.of("--bootstrap-server", KafkaClients.bootstrap(account)));
         all.addAll(name.equals(GROUPS) ? List.of("--timeout", "60000") : List.of());
         all.addAll(List.of(arguments.split(" ")));
-        return ClientScript.program(account, "env", all.toArray(String[]::new)).finish();
+        return ClientScript.java(account, all).finish();
     }
 }
