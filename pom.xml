@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.sluice</groupId>
     <artifactId>sluice-bom</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
     <relativePath>bom/pom.xml</relativePath>
   </parent>
 

@@ -60,7 +60,7 @@ __all__ = [
     "connect",
     "connect_blocking",
 ]
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 
 class _Usual(float):

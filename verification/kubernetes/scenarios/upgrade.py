@@ -29,7 +29,8 @@ def upgrade(release: Release) -> Verdict:
         release.deploy("--reuse-values", "--set", "admin.tokenSecretName=sluice-admin")
         assert old_uids.isdisjoint(release.uids().values()), "helm returned before it had replaced all pods"
         assert release.get("secret", "sluice-admin")["data"] == token
-        wait_until("the format version is 6", lambda: release.admin("/v1/version")["inForce"] == 6, pause=2)
+        newest = release.admin("/v1/version")["newest"]
+        wait_until("the format version has risen", lambda: release.admin("/v1/version")["inForce"] == newest, pause=2)
         assert not any(release.restarts().values()), f"containers have restarted: {release.restarts()}"
         return traffic.finish().check(MAX_GAP_SECONDS)
 

@@ -6,7 +6,7 @@ package io.sluice.protocol;
  */
 public final class FormatVersion {
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 6;
+    public static final int NEWEST = 7;
 
     /** Ends each refusal of what the version in force lacks. Only a node itself knows whether it holds the version. */
     public static final String REMEDY =
