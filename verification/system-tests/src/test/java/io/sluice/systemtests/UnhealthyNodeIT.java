@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,29 +112,40 @@ class UnhealthyNodeIT {
         try (Load light = Load.of(cluster, "light")) {
             TestNode.move(cluster.node(0), "flood", "orders", 0);
             TestNode.move(cluster.node(0), "light", "orders", 1);
-            int leader = cluster.leader(0, "shard-0");
             light.consumeOn(light.leader(0)).produceOn(light.leader(0)).passes(100);
-            try (SluiceClient client = cluster.connect(leader, "flood", key)) {
-                orderFollowers(leader, DiskOrder.RATE + 10_000_000);
-                Publisher flood = client.publisher("orders", PublisherOptions.DEFAULT);
-                Eventually.holds(
-                        () -> meanEntryBytes(flood, leader) < 128 << 10
-                                && shardMetric(leader, "replica_contention_level") > 0.5,
-                        () -> "the flood is not throttled: " + get(leader, "/metrics"));
+            try (SluiceClient client = cluster.connect(cluster.leader(0, "shard-0"), "flood", key)) {
+                Publisher flood = Eventually.answered(() -> client.publisher("orders", PublisherOptions.DEFAULT));
+                awaitThrottled(flood);
             } finally {
-                orderFollowers(leader, "");
+                for (int node = 0; node < TestCluster.SIZE; node++) {
+                    new DiskOrder(orders(node)).withdraw();
+                }
             }
             light.finish("contended disks");
         }
     }
 
-    private static void orderFollowers(int leader, String order) throws IOException {
-        new DiskOrder(orders(TestCluster.after(leader, 1))).give(order);
-        new DiskOrder(orders(TestCluster.after(leader, 2))).give(order);
+    /** An election can come at any time, and only the current leader counts entries. */
+    private static void awaitThrottled(Publisher flood) {
+        AtomicInteger leader = new AtomicInteger();
+        Eventually.holds(
+                () -> {
+                    leader.set(cluster.leader(0, "shard-0"));
+                    capDisksOfFollowers(leader.get());
+                    return meanEntryBytes(flood, leader.get()) < 128 << 10
+                            && shardMetric(leader.get(), "replica_contention_level") > 0.5;
+                },
+                () -> "the flood is not throttled: " + get(leader.get(), "/metrics"));
+    }
+
+    private static void capDisksOfFollowers(int leader) throws IOException {
+        for (int node = 0; node < TestCluster.SIZE; node++) {
+            new DiskOrder(orders(node)).give(node == leader ? "" : DiskOrder.RATE + 10_000_000);
+        }
     }
 
     /** Publishes 4 MB, and returns the mean size of the log entries that they took. */
-    private static double meanEntryBytes(Publisher flood, int leader) throws InterruptedException {
+    private static double meanEntryBytes(Publisher flood, int leader) throws IOException, InterruptedException {
         double entriesBefore = shardMetric(leader, "entries_total");
         Message message = Message.of(new byte[8_000]);
         for (int i = 0; i < 500; i++) {
@@ -143,8 +155,9 @@ class UnhealthyNodeIT {
         return 4e6 / (shardMetric(leader, "entries_total") - entriesBefore);
     }
 
-    private static double shardMetric(int node, String name) {
-        return get(node, "/metrics")
+    private static double shardMetric(int node, String name) throws IOException {
+        return cluster.node(node)
+                .admin("GET", "/metrics", "")
                 .lines()
                 .filter(line -> line.startsWith("sluice_shard_" + name + "{") && line.contains("shard=\"0\""))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
