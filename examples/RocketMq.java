@@ -5,8 +5,10 @@ import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /** RocketMQ's Java client. Arguments: HOST:PORT ACCESS_KEY_ID SECRET. */
 public final class RocketMq {
@@ -18,8 +20,11 @@ public final class RocketMq {
         producer.setSendMsgTimeout(10_000); // The first send also creates the topic.
         producer.setMqClientApiTimeout(10_000);
         producer.start();
-        producer.send(new Message("Placed", "order 4711".getBytes(StandardCharsets.UTF_8)));
-        producer.shutdown();
+        try {
+            send(producer, new Message("Placed", "order 4711".getBytes(StandardCharsets.UTF_8)));
+        } finally {
+            producer.shutdown(); // Its threads would keep the JVM alive after an exception.
+        }
 
         CountDownLatch received = new CountDownLatch(1);
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("billing", login);
@@ -35,5 +40,20 @@ public final class RocketMq {
         consumer.start();
         received.await();
         consumer.shutdown();
+    }
+
+    /** The client retries neither a failed route lookup nor a timeout. A retry may store the message twice. */
+    private static void send(DefaultMQProducer producer, Message message) throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                producer.send(message);
+                return;
+            } catch (MQClientException | RemotingException | IllegalStateException failed) {
+                if (attempt == 3) {
+                    throw failed;
+                }
+                System.err.println("sending again after " + failed);
+            }
+        }
     }
 }
