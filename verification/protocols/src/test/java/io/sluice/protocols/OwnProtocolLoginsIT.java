@@ -31,16 +31,22 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** JWTs and certificates in the binary protocol, over WebSocket and over HTTP, on a node with TLS on all ports. */
 @Timeout(240)
 final class OwnProtocolLoginsIT {
+    /** Under {@code nohup}, all child processes ignore SIGHUP, and a JVM does not handle a signal that is ignored. */
+    private static final List<String> WITH_SIGHUP =
+            OS.LINUX.isCurrentOs() ? List.of("env", "--default-signal=HUP") : List.of();
+
     @RegisterExtension
     static final SluiceExtension NODE = SluiceExtension.nodes(
             1,
             spec -> spec.withFlags(NodeTls.flags())
-                    .withFlags(List.of("--gateway-tls-client-certificates=all", "--gateway-connect-timeout-ms=60s")));
+                    .withFlags(List.of("--gateway-tls-client-certificates=all", "--gateway-connect-timeout-ms=60s"))
+                    .withPlaces(List.of(new LocalCluster.Place("127.0.0.1", WITH_SIGHUP))));
 
     private static LocalNode node;
     private static TenantAuthority authority;
