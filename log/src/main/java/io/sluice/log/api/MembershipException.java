@@ -16,7 +16,7 @@ public final class MembershipException extends RuntimeException {
 
     /** Why a change was not made. */
     public enum Reason {
-        /** Another change, or a transfer, is under way: try again. */
+        /** Another change or a transfer is under way, or the leader is too new: try again. */
         BUSY,
         /** This replica does not lead, or no longer. */
         NOT_LEADER,

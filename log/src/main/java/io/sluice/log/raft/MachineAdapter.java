@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.util.Utils;
 import io.sluice.log.api.LogStateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +33,7 @@ final class MachineAdapter implements StateMachine {
 
     private final ApplyPause pause = new ApplyPause(Duration.ofSeconds(1));
     private volatile long leadingTerm;
+    private volatile long leadingSinceMs;
     private volatile long appliedIndex;
     /** The log's own snapshot is loaded before it follows anyone. Later ones come from a leader. */
     private boolean hasFollowed;
@@ -59,6 +61,11 @@ final class MachineAdapter implements StateMachine {
     /** 0 while this replica does not lead. */
     long leadingTerm() {
         return leadingTerm;
+    }
+
+    /** Returns whether this replica leads, and already did before the given time of {@link Utils#monotonicMs}. */
+    boolean leadsSinceBefore(long timeMs) {
+        return isLeading() && leadingSinceMs < timeMs;
     }
 
     ApplyPause pause() {
@@ -141,6 +148,7 @@ final class MachineAdapter implements StateMachine {
     public void onLeaderStart(long term) {
         // The machine starts work on other threads, and that work asks whether the log leads.
         leader = self;
+        leadingSinceMs = Utils.monotonicMs();
         leadingTerm = term;
         calls.run(() -> machine.onLeading(term));
     }

@@ -58,6 +58,7 @@ final class RaftLog implements ReplicatedLog {
                 name,
                 node,
                 this::appendNothing,
+                peer -> machine.leadsSinceBefore(options().lastRespondedMs(peer)),
                 new LearnerProgress(name, store::firstIndex, store::lastIndex, this::storedIndexOfMember));
     }
 

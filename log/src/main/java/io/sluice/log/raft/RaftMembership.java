@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,12 +39,18 @@ final class RaftMembership implements LogMembership {
     private final String log;
     private final Node node;
     private final Runnable appendNothing;
+    private final Predicate<PeerId> hasResponded;
     private final LearnerProgress progress;
     private volatile LogMembers expected = new LogMembers(List.of(), List.of());
     private CompletableFuture<Void> lastChange = CompletableFuture.completedFuture(null);
 
-    /** @param appendNothing appends an entry that no machine sees */
-    RaftMembership(String log, Node node, Runnable appendNothing, LearnerProgress progress) {
+    /**
+     * @param appendNothing appends an entry that no machine sees
+     * @param hasResponded whether another replica has responded since this one began to lead
+     */
+    RaftMembership(
+            String log, Node node, Runnable appendNothing, Predicate<PeerId> hasResponded, LearnerProgress progress) {
+        this.hasResponded = hasResponded;
         this.progress = progress;
         this.appendNothing = appendNothing;
         this.log = log;
@@ -190,12 +197,19 @@ final class RaftMembership implements LogMembership {
         List<PeerId> remaining = wanted.listPeers();
         List<PeerId> alive =
                 node.listAlivePeers().stream().filter(remaining::contains).toList();
-        if (alive.size() < remaining.size() / 2 + 1) {
+        int majority = remaining.size() / 2 + 1;
+        if (alive.size() < majority) {
             throw new MembershipException(
                     Reason.WOULD_LOSE_MAJORITY,
                     "without node " + gone + " log " + log + " would be held by " + members(remaining)
                             + ", of which only " + members(alive)
                             + " answer: no majority. Start the others first, or add a node");
+        }
+        // For an election timeout, a new leader takes all replicas for alive, including a predecessor that has died.
+        PeerId own = node.getNodeId().getPeerId();
+        if (alive.stream().filter(hasResponded.or(own::equals)).count() < majority) {
+            throw new MembershipException(
+                    Reason.BUSY, "the new leader of log " + log + " does not know yet which nodes are up: try again");
         }
     }
 

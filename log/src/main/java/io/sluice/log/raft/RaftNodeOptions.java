@@ -2,6 +2,7 @@ package io.sluice.log.raft;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.Utils;
@@ -55,6 +56,12 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     /** The last entry that a matching replica has acknowledged to this one; 0 if none is known. */
     long storedIndex(Predicate<Endpoint> replica) {
         return storedIndexes.applyAsLong(replica);
+    }
+
+    /** Returns when the last request was sent that the replica has responded to, or else when this one was elected. */
+    long lastRespondedMs(PeerId replica) {
+        ReplicatorGroup group = replicators;
+        return group == null ? 0 : group.getLastRpcSendTimestamp(replica);
     }
 
     /**

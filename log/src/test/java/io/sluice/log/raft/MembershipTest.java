@@ -180,6 +180,17 @@ final class MembershipTest {
         assertThat(configuration().voters()).hasSize(2);
     }
 
+    /** Consensus counts every replica as alive when a leadership begins. */
+    @Test
+    void aNewLeaderRefusesARemovalThatWouldLoseTheMajority() throws Exception {
+        nodes.stop("n3");
+        String old = nodes.leader();
+        nodes.handOver(old.equals("n1") ? "n2" : "n1");
+
+        assertThat(refusalToRemove(old)).isEqualTo(Reason.WOULD_LOSE_MAJORITY);
+        nodes.append("the log goes on");
+    }
+
     @Test
     void handsTheLeadershipOverWithoutLosingAnEntry() throws Exception {
         String target = nodes.follower();
