@@ -27,6 +27,7 @@ final class PeerOrder implements AutoCloseable {
     private static final int IDLE_S = 60;
 
     private final Map<Pair, Line> lines = new ConcurrentHashMap<>();
+    private final Map<String, UnappliedEntries> unappliedByGroup = new ConcurrentHashMap<>();
 
     private record Pair(String group, String from) {}
 
@@ -44,7 +45,7 @@ final class PeerOrder implements AutoCloseable {
             otherwise.execute(serve);
             return;
         }
-        Line line = lines.computeIfAbsent(pair, none -> new Line(thread(), new UnappliedEntries()));
+        Line line = lines.computeIfAbsent(pair, this::newLine);
         line.thread().execute(() -> {
             if (line.unapplied().admit(request, appliedIndex(replica))) {
                 serve.run();
@@ -52,6 +53,10 @@ final class PeerOrder implements AutoCloseable {
                 busy.run();
             }
         });
+    }
+
+    private Line newLine(Pair pair) {
+        return new Line(thread(), unappliedByGroup.computeIfAbsent(pair.group(), none -> new UnappliedEntries()));
     }
 
     /** Whether requests of this peer for this group have been served. */

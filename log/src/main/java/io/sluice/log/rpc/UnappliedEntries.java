@@ -4,11 +4,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.util.ArrayDeque;
 
 /**
- * What a follower has taken from one leader and not applied yet. JRaft keeps that on the heap, without a bound, and the
- * leader does not wait for a follower whose machine is slow or replays its log.
+ * The entries of one log that a follower has taken and not applied yet, whichever leaders have sent them. JRaft keeps
+ * them on the heap without a limit, and a leader does not wait for a follower whose machine is slow or replays its log.
  *
  * <p><em>Invariant:</em> entries are refused only while the machine has committed ones to apply, so a refusal never
- * keeps a leader from committing for good. <em>Confined to:</em> the thread of that leader's requests.
+ * keeps a leader from committing for good. Safe for any thread.
  */
 final class UnappliedEntries {
     static final long MAX_BYTES = 32 << 20;
@@ -17,13 +17,16 @@ final class UnappliedEntries {
 
     private final ArrayDeque<Taken> taken = new ArrayDeque<>();
     private long bytes;
+    private long term;
 
     private record Taken(long lastIndex, long bytes) {}
 
     /** Counts the entries of a request, or answers false if the leader has to send them again later. */
-    boolean admit(AppendEntriesRequest request, long appliedIndex) {
+    synchronized boolean admit(AppendEntriesRequest request, long appliedIndex) {
         int count = request.getEntriesCount();
-        if (count == 0) {
+        term = Math.max(term, request.getTerm());
+        // Consensus rejects the entries of a deposed leader, so they neither add to the log nor replace a part of it.
+        if (count == 0 || request.getTerm() < term) {
             return true;
         }
         while (!taken.isEmpty() && taken.getFirst().lastIndex() <= appliedIndex) {

@@ -150,7 +150,7 @@ final class ThreeNodesTest {
         assertThat(fatal).isEmpty();
     }
 
-    /** They would stay on its heap. */
+    /** They would stay on its heap, whichever leaders have sent them. */
     @Test
     void aFollowerWhoseMachineIsBehindTakesNoMoreEntriesUntilItCatchesUp() throws Exception {
         List<String> confirmed = new ArrayList<>(List.of("first"));
@@ -159,6 +159,11 @@ final class ThreeNodesTest {
         slow.machine().mayApply = new CompletableFuture<>();
         try {
             for (int i = 0; i < 700; i++) {
+                if (i % 350 == 0) {
+                    Elections.handOver(
+                            () -> leader().log(),
+                            members.get(i == 0 ? "n1" : "n2").log());
+                }
                 confirmed.add("entry " + i);
                 append("entry " + i, 60_000);
             }

@@ -46,6 +46,16 @@ final class UnappliedEntriesTest {
     }
 
     @Test
+    void aDeposedLeaderDoesNotResetTheCount() {
+        AppendEntriesRequest ofNextLeader = entry(3, 2).toBuilder().setTerm(2).buildPartial();
+        assertThat(unapplied.admit(ofNextLeader, 0)).isFalse();
+
+        assertThat(unapplied.admit(entry(1, 0), 0)).isTrue();
+
+        assertThat(unapplied.admit(ofNextLeader, 0)).isFalse();
+    }
+
+    @Test
     void entriesThatAreSentAgainCountOnce() {
         assertThat(unapplied.admit(entry(2, 2), 0)).isTrue();
     }
