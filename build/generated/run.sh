@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Generates clients for Java and TypeScript from a node's openapi.yaml, with the default options of OpenAPI Generator,
 # and manages a tenant of that node with each.
-# Usage: run.sh [FOLDER]
+# Usage: [SHARE=TEXT] run.sh [FOLDER]
+# With SHARE, it tries only one language, which the text chooses.
 # The folder has the jars of a node. The default is the one that `./mvnw verify` leaves.
 # Needs curl, Node.js, and the TypeScript compiler that build/tools.sh installs.
 set -euo pipefail
@@ -14,8 +15,13 @@ NPM=$PWD/target/tools/lint/node_modules
 [ -x "$NPM/.bin/tsc" ] || { echo "there is no $NPM/.bin/tsc: run build/tools.sh first" >&2 && exit 2; }
 ROOT=$PWD
 WORK=$(mktemp -d)
-QUICK=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g)
+LANGUAGES=$(build/share.sh java typescript)
+QUICK=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote)
 server=''
+
+# Maven does not find these options outside the checkout.
+MAVEN_OPTS="$(paste -sd' ' .mvn/jvm.config) ${MAVEN_OPTS:-}"
+export MAVEN_OPTS
 
 finish() {
   local status=$?
@@ -73,6 +79,5 @@ cd "$WORK"
 dependency copy "-Dartifact=org.openapitools:openapi-generator-cli:$GENERATOR_VERSION" "-DoutputDirectory=$WORK"
 start_node
 curl -fsS "$SLUICE_SERVER/v1/openapi.yaml" >openapi.yaml
-try_java
-try_typescript
-echo 'the generated clients for Java and TypeScript work'
+for language in $LANGUAGES; do "try_$language"; done
+echo "the generated clients work: $LANGUAGES"

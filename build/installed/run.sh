@@ -2,7 +2,8 @@
 # Installs the clients and the Spring starter outside the checkout, as the manual says, and runs a worker with each.
 # Also builds and tests a copy of the Vert.x example, with the test kit that the build has left.
 # Runs Quarkus 3, Vert.x 4 and Spring Boot 3 with the shaded artifacts. The plain client must refuse their libraries.
-# Usage: run.sh [FOLDER]
+# Usage: [SHARE=TEXT] run.sh [FOLDER]
+# With SHARE, it tries only one of those four applications, which the text chooses. It always runs the workers.
 # The folder has the jars of a node. The default is the one that `./mvnw verify` leaves.
 # Needs npm, curl, and Debian's python3-venv, python3-setuptools, python3-wheel and python3-websockets.
 set -euo pipefail
@@ -15,8 +16,15 @@ REPOSITORY=$PWD/target/installed-repository
 KIT=$PWD/testkit/junit/target
 WORK=$(mktemp -d)
 SOURCE=$WORK/checkout
-JAVA=(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m)
+APPLICATIONS=$(build/share.sh vertx5 vertx4 quarkus webflux)
+JAVA=(java -Xmx512m)
 started=()
+
+# These JVMs live for seconds, so the optimising compiler would take more CPU time than it saves.
+export JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${JAVA_TOOL_OPTIONS:-}"
+# Maven does not find these options outside the checkout.
+MAVEN_OPTS="$(paste -sd' ' .mvn/jvm.config) ${MAVEN_OPTS:-}"
+export MAVEN_OPTS
 
 finish() {
   local status=$?
@@ -80,13 +88,6 @@ install_test_kit() {
   mkdir -p "$(dirname "$kit")"
   cp "$KIT/sluice-testkit-$version.jar" "$kit.jar"
   cp "$SOURCE/testkit/junit/pom.xml" "$kit.pom"
-  (cd "$SOURCE" && maven install -Dquick -Ppublish -pl shaded/testkit)
-}
-
-test_vertx_example() {
-  cp -R "$SOURCE/testkit/vertx-example" .
-  maven -f vertx-example/pom.xml verify >"$WORK/vertx.log" 2>&1
-  grep -q '<completed>[1-9]' vertx-example/target/failsafe-reports/failsafe-summary.xml
 }
 
 # Whatever lies outside our packages could hide a class or a file of the application, or be hidden by it.
@@ -106,12 +107,10 @@ check_shaded_jar() {
   jar tf "$jar-javadoc.jar" | grep -c io/sluice/client/SluiceClient.html >/dev/null
 }
 
-# The application with Vert.x 4 is a test, on the shaded test kit.
-build_shaded_applications() {
-  cp -R "$SOURCE/build/installed/shaded" .
-  maven -f shaded/pom.xml package "-Dsluice.version=$(element version bom/pom.xml)" -Dquarkus.analytics.disabled \
-    >"$WORK/shaded.log" 2>&1
-  grep -q 'Tests run: [1-9]' shaded/vertx4/target/surefire-reports/*.txt
+# build_shaded APPLICATION
+build_shaded() {
+  maven -f shaded/pom.xml -pl "$1" package "-Dsluice.version=$(element version bom/pom.xml)" \
+    -Dquarkus.analytics.disabled >"$WORK/$1-build.log" 2>&1
 }
 
 # is_refused APPLICATION JARS TEXT runs the plain client behind those jars of the application, which it must refuse.
@@ -122,12 +121,6 @@ is_refused() {
   grep -q "needs $3, but .* io.sluice:sluice-client-shaded" "$log"
 }
 
-check_refusals() {
-  is_refused vertx4 '/io/(vertx|netty)/' 'Vert.x 5'
-  is_refused webflux /io/netty/ 'Netty 4.2'
-  is_refused webflux /netty-transport/ 'Netty 4.2'
-}
-
 # post APPLICATION PATTERN ORDER posts the order to the port that follows the pattern in the application's log.
 post() {
   local port
@@ -136,17 +129,41 @@ post() {
   [ "$(curl -fsS -m 120 "http://127.0.0.1:$port/orders" -H 'Content-Type: application/json' -d "$3")" = stored ]
 }
 
-run_shaded_applications() {
+# A relocated class that meets a setting or a service of the application's own Vert.x only logs that.
+check_log() { ! grep -F io.sluice.shaded "$WORK/$1.log" || return 1; }
+
+try_vertx5() {
+  cp -R "$SOURCE/testkit/vertx-example" .
+  maven -f vertx-example/pom.xml verify >"$WORK/vertx.log" 2>&1
+  grep -q '<completed>[1-9]' vertx-example/target/failsafe-reports/failsafe-summary.xml
+}
+
+# This application is a test, on the shaded test kit.
+try_vertx4() {
+  (cd "$SOURCE" && maven install -Dquick -Ppublish -pl shaded/testkit)
+  build_shaded vertx4
+  grep -q 'Tests run: [1-9]' shaded/vertx4/target/surefire-reports/*.txt
+  is_refused vertx4 '/io/(vertx|netty)/' 'Vert.x 5'
+}
+
+try_quarkus() {
+  build_shaded quarkus
   start quarkus "${JAVA[@]}" -jar shaded/quarkus/target/quarkus-app/quarkus-run.jar
+  post quarkus 'Listening on: http://127.0.0.1:' '{"id":4712}'
+  await quarkus 'handling {"id":4712}'
+  check_log quarkus
+}
+
+try_webflux() {
+  build_shaded webflux
   start webflux "${JAVA[@]}" -cp "shaded/webflux/target/classes:$(<shaded/webflux/target/class.path)" \
     com.example.WebFluxOrders
-  post quarkus 'Listening on: http://127.0.0.1:' '{"id":4712}'
   post webflux 'Netty started on port ' '{"order_id":4713}'
-  await quarkus 'handling {"id":4712}'
   await webflux 'handling {"order_id":4713} as Order[orderId=4713]'
   await webflux 'own template writes {"bill-id":1}'
-  # A relocated class that meets a setting or a service of the application's own Vert.x only logs that.
-  ! grep -F io.sluice.shaded "$WORK"/{quarkus,webflux}.log || return 1
+  check_log webflux
+  is_refused webflux /io/netty/ 'Netty 4.2'
+  is_refused webflux /netty-transport/ 'Netty 4.2'
 }
 
 start_node() {
@@ -184,11 +201,9 @@ git ls-files -z --cached --others --exclude-standard | tar --null -T - --ignore-
 cd "$WORK/application"
 install_clients
 install_test_kit
-test_vertx_example
 check_shaded_jar
-build_shaded_applications
 start_node
 run_workers
-run_shaded_applications
-check_refusals
-echo 'the installed clients for Java, Vert.x, Spring, Quarkus, Node.js and Python work'
+cp -R "$SOURCE/build/installed/shaded" .
+for application in $APPLICATIONS; do "try_$application"; done
+echo "the installed clients for Java, Spring, Node.js and Python work, and these applications: $APPLICATIONS"
