@@ -239,7 +239,9 @@ public enum FormatFeature {
     /** A subscription can have a {@link SubscriptionMode}, and consumers learn whether they are active. */
     SUBSCRIPTION_MODES(6),
     /** Clients of RocketMQ. Any node coordinates their consumer groups for the others. */
-    ROCKETMQ(6);
+    ROCKETMQ(6),
+    /** Delayed messages that are due in the same millisecond become ready in the order of their arrival. */
+    ORDERED_DUE_TIES(7);
 
     private final int since;
 

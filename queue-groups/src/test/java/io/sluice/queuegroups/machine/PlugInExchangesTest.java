@@ -12,6 +12,7 @@ import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.PolicySpec;
 import io.sluice.protocol.Routing;
 import io.sluice.protocol.RoutingChange;
+import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
@@ -76,17 +77,15 @@ class PlugInExchangesTest {
     /** The messages live for 50 ms, which must begin when they are due. */
     @Test
     void eachDelayedMessageArrivesOnceWhenItIsDueThroughMovesAndRelocations() {
-        Random random = new Random(Long.getLong("sluice.test.seed", 1));
+        // Two of this seed's messages are due in the same millisecond.
+        Random random = new Random(Seeds.first(31991425320913L));
+        group.raised();
         declare(ExchangeType.X_DELAYED_MESSAGE, AS_FANOUT);
         bound(10, "");
         group.change(new RoutingChange.PutPolicy(PolicySpec.of("others", "^(?!q)", "all", 0, Map.of("max-length", 1))));
         TreeMap<Long, List<Long>> due = new TreeMap<>();
         for (long id = 1; id <= 100 || !due.isEmpty(); id++) {
             int delayMs = 1 + random.nextInt(1 << random.nextInt(13));
-            // Messages with different delays that are due in the same millisecond may arrive in either order.
-            while (due.containsKey(group.home().nowMs + delayMs)) {
-                delayMs++;
-            }
             if (id <= 100) {
                 assertThat(delay(new Routing("x", List.of(), true), id, delayMs, random.nextBoolean()))
                         .containsExactly("OK");

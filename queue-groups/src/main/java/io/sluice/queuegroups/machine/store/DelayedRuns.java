@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A bucket spans one millisecond, or at most 1/64 of the remaining delay of its runs. So a queue has at most a few
  * thousand buckets, however many messages wait, and the runs stay compact in sealed chunks. When the span of a bucket
  * begins, its runs move to narrower buckets, down to a width of one millisecond. Runs leave in the order of their due
- * times. Runs that are due in the same millisecond keep the order of publishing if their delays were equal; otherwise
- * either may leave first.
+ * times.
+ *
+ * <p>With {@link FormatFeature#ORDERED_DUE_TIES}, runs that are due in the same millisecond leave in the order of their
+ * arrival. For that, a run never passes a bucket that may have an older run with its due time. Without the feature, a
+ * run with a short delay goes straight to a narrow bucket, and so overtakes those that still wait in a wide one.
  *
  * <p>Runs without a delay of their own wait in one separate deque, for the delay that the queue currently has. So they
  * never overtake each other. In that deque, {@link Run#readyMs} is the arrival time instead of the due time. The
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs of format version 1 do not store their due time. They leave at the end of the span that contains it.
  */
 public final class DelayedRuns {
-    private static final int BUCKET_HEAP_BYTES = 300;
+    private static final int BUCKET_HEAP_BYTES = 330;
 
     /** The maximum delay; longer delays are shortened to it. */
     public static final long MAX_DELAY_MS = 1L << 40;
@@ -36,12 +39,29 @@ public final class DelayedRuns {
     public static final long QUEUE_DELAY = -1;
 
     /** The buckets, by the machine time at which each is processed. */
-    private final TreeMap<Long, RunDeque> buckets = new TreeMap<>();
+    private final TreeMap<Long, Bucket> buckets = new TreeMap<>();
     /** Null while no run waits for the queue's delay. */
     private @Nullable QueueDelayedRuns queueDelayed;
 
     private long messages;
     private long bytes;
+
+    /** The runs of one bucket, and the range of the due times that were added under {@code ORDERED_DUE_TIES}. */
+    private static final class Bucket {
+        final RunDeque runs;
+        long minDueMs;
+        long maxDueMs;
+
+        Bucket(RunDeque runs) {
+            this(runs, Run.NEVER, 0);
+        }
+
+        Bucket(RunDeque runs, long minDueMs, long maxDueMs) {
+            this.runs = runs;
+            this.minDueMs = minDueMs;
+            this.maxDueMs = maxDueMs;
+        }
+    }
 
     /**
      * The runs that wait for the queue's delay, in the order of their arrival.
@@ -52,6 +72,17 @@ public final class DelayedRuns {
     private record QueueDelayedRuns(RunDeque list, long delayMs, long changedMs) {
         long dueMs() {
             return Math.max(changedMs, Objects.requireNonNull(list.first()).readyMs() + delayMs);
+        }
+
+        /**
+         * Returns whether the first run arrived before another one. Within a millisecond the log locations decide,
+         * which keep their order unless only one of the runs is relocated.
+         */
+        boolean arrivedBefore(Run other) {
+            Run first = Objects.requireNonNull(list.first());
+            return first.readyMs() == other.publishedMs()
+                    ? first.location() < other.location()
+                    : first.readyMs() < other.publishedMs();
         }
     }
 
@@ -74,9 +105,9 @@ public final class DelayedRuns {
     }
 
     /** Adds new messages for which {@link #mustDelay} returned true. */
-    public void add(long nowMs, long delayMs, long queueDelayMs, Run run) {
+    public void add(long nowMs, long delayMs, long queueDelayMs, Run run, int version) {
         if (delayMs != QUEUE_DELAY || run.expiryMs() - nowMs <= queueDelayMs) {
-            add(nowMs, delayMs == QUEUE_DELAY ? queueDelayMs : delayMs, run);
+            add(nowMs, delayMs == QUEUE_DELAY ? queueDelayMs : delayMs, run, version);
             return;
         }
         if (queueDelayed == null) {
@@ -103,21 +134,46 @@ public final class DelayedRuns {
     }
 
     /** Adds new messages with a fixed delay. Messages that expire before the delay ends become due at their expiry. */
-    public void add(long nowMs, long delayMs, Run run) {
+    public void add(long nowMs, long delayMs, Run run, int version) {
         if (run.isOfVersion1()) {
             put(version1DueMs(nowMs, Math.min(delayMs, run.expiryMs() - nowMs)), run);
         } else {
             long readyMs = Math.min(nowMs + Math.min(delayMs, MAX_DELAY_MS), run.expiryMs());
-            putByDueTime(nowMs, run.withTimes(readyMs, run.expiryMs()));
+            putByDueTime(nowMs, 0, run.withTimes(readyMs, run.expiryMs()), version);
         }
     }
 
     /**
-     * Puts the run into the bucket that contains its due time. The delay that remains at {@code fromMs} sets the width.
+     * Puts the run into a bucket that contains its due time.
+     *
+     * @param fromMs the delay that remains at this time sets the width of a new bucket
+     * @param afterMs the run joins only an existing bucket that is processed after this time
      */
-    private void putByDueTime(long fromMs, Run run) {
-        long widthMs = bucketWidthMs(run.readyMs() - fromMs);
-        put(run.readyMs() / widthMs * widthMs, run);
+    private void putByDueTime(long fromMs, long afterMs, Run run, int version) {
+        long dueMs = run.readyMs();
+        long widthMs = bucketWidthMs(dueMs - fromMs);
+        long bucketMs = dueMs / widthMs * widthMs;
+        if (!FormatFeature.ORDERED_DUE_TIES.isIn(version)) {
+            put(bucketMs, run);
+            return;
+        }
+        Bucket bucket = put(firstBucketWith(dueMs, afterMs, bucketMs), run);
+        bucket.minDueMs = Math.min(bucket.minDueMs, dueMs);
+        bucket.maxDueMs = Math.max(bucket.maxDueMs, dueMs);
+    }
+
+    /** Returns the first bucket after {@code afterMs} that may have a run with the due time, or else the default. */
+    private long firstBucketWith(long dueMs, long afterMs, long defaultMs) {
+        long foundMs = defaultMs;
+        long lowestMs = Math.max(afterMs + 1, buckets.isEmpty() ? Run.NEVER : buckets.firstKey());
+        // Widths are powers of two, so such a bucket begins at the due time without some of its lowest bits.
+        for (long bucketMs = dueMs; bucketMs >= lowestMs; bucketMs -= Long.lowestOneBit(bucketMs)) {
+            Bucket bucket = buckets.get(bucketMs);
+            if (bucket != null && bucket.minDueMs <= dueMs && dueMs <= bucket.maxDueMs) {
+                foundMs = bucketMs;
+            }
+        }
+        return foundMs;
     }
 
     /** Returns the width of a bucket: the largest power of two that is at most 1/64 of the delay, and at least 1. */
@@ -125,9 +181,11 @@ public final class DelayedRuns {
         return Math.max(1, Long.highestOneBit(delayMs) >> 6);
     }
 
-    private void put(long bucketMs, Run run) {
+    private Bucket put(long bucketMs, Run run) {
         addToSums(run, 1);
-        buckets.computeIfAbsent(bucketMs, due -> new RunDeque()).add(run);
+        Bucket bucket = buckets.computeIfAbsent(bucketMs, due -> new Bucket(new RunDeque()));
+        bucket.runs.add(run);
+        return bucket;
     }
 
     /** Returns when a run of format version 1 leaves: its due time, rounded up to a multiple of the bucket width. */
@@ -142,7 +200,7 @@ public final class DelayedRuns {
      * Runs of format version 1 in the buckets keep {@link Run#VERSION_1}.
      */
     public void forEachWithDueTime(Consumer<Run> visitor) {
-        buckets.values().forEach(bucket -> bucket.forEach(visitor));
+        buckets.values().forEach(bucket -> bucket.runs.forEach(visitor));
         if (queueDelayed != null) {
             long delayMs = queueDelayed.delayMs;
             queueDelayed.list.forEach(run -> visitor.accept(run.withTimes(run.readyMs() + delayMs, run.expiryMs())));
@@ -163,27 +221,28 @@ public final class DelayedRuns {
      * run ready.
      */
     @Nullable
-    public Run pollDue(long nowMs, Ttl ttl) {
-        Map.Entry<Long, RunDeque> first = buckets.firstEntry();
+    public Run pollDue(long nowMs, Ttl ttl, int version) {
+        Map.Entry<Long, Bucket> first = buckets.firstEntry();
         if (queueDelayed != null
                 && queueDelayed.dueMs() <= nowMs
-                && (first == null || queueDelayed.dueMs() < first.getKey())) {
+                && (first == null || goesFirst(queueDelayed, first, version))) {
             return pollQueueDelayed(queueDelayed);
         }
         if (first == null || first.getKey() > nowMs) {
             return null;
         }
-        Run next = first.getValue().loadNext();
+        RunDeque runs = first.getValue().runs;
+        Run next = runs.loadNext();
         if (next == null) {
             throw new IllegalStateException("empty bucket of delayed runs");
         }
-        Run run = first.getValue().take(next.count());
-        if (first.getValue().isEmpty()) {
+        Run run = runs.take(next.count());
+        if (runs.isEmpty()) {
             buckets.pollFirstEntry();
         }
         addToSums(run, -1);
         if (run.readyMs() > first.getKey()) {
-            putByDueTime(first.getKey(), run);
+            putByDueTime(first.getKey(), first.getKey(), run, version);
             return null;
         }
         if (ttl.converts(run) && run.expiryMs() <= first.getKey()) {
@@ -192,6 +251,16 @@ public final class DelayedRuns {
             return run.withTimes(first.getKey(), run.expiryMs());
         }
         return ttl.convert(run, first.getKey());
+    }
+
+    /** Returns whether the first run that waits for the queue's delay goes before the next run of a bucket. */
+    private static boolean goesFirst(QueueDelayedRuns waiting, Map.Entry<Long, Bucket> bucket, int version) {
+        if (waiting.dueMs() != bucket.getKey() || !FormatFeature.ORDERED_DUE_TIES.isIn(version)) {
+            return waiting.dueMs() < bucket.getKey();
+        }
+        Run next = Objects.requireNonNull(bucket.getValue().runs.first());
+        // A run that is due later must move on first, since an older one that is due now may be behind it.
+        return next.readyMs() <= bucket.getKey() && waiting.arrivedBefore(next);
     }
 
     private Run pollQueueDelayed(QueueDelayedRuns from) {
@@ -214,7 +283,8 @@ public final class DelayedRuns {
     /** Returns a copy whose runs leave at the same times and in the same order. Visits every run. */
     public DelayedRuns copy() {
         DelayedRuns copy = new DelayedRuns();
-        buckets.forEach((bucketMs, bucket) -> copy.buckets.put(bucketMs, copyOf(bucket)));
+        buckets.forEach((bucketMs, bucket) ->
+                copy.buckets.put(bucketMs, new Bucket(copyOf(bucket.runs), bucket.minDueMs, bucket.maxDueMs)));
         if (queueDelayed != null) {
             copy.queueDelayed =
                     new QueueDelayedRuns(copyOf(queueDelayed.list), queueDelayed.delayMs, queueDelayed.changedMs);
@@ -237,17 +307,19 @@ public final class DelayedRuns {
 
     /** Returns all deques, including the one for the queue's delay. The caller must not add or remove messages. */
     public Iterable<RunDeque> deques() {
-        return queueDelayed == null
-                ? buckets.values()
-                : Stream.concat(Stream.of(queueDelayed.list), buckets.values().stream())
-                        .toList();
+        Stream<RunDeque> ofBuckets = buckets.values().stream().map(bucket -> bucket.runs);
+        return (queueDelayed == null ? ofBuckets : Stream.concat(Stream.of(queueDelayed.list), ofBuckets)).toList();
     }
 
     public void write(StateWriter out) {
         out.varint(buckets.size());
-        for (Map.Entry<Long, RunDeque> bucket : buckets.entrySet()) {
+        for (Map.Entry<Long, Bucket> bucket : buckets.entrySet()) {
             out.i64(bucket.getKey());
-            bucket.getValue().write(out);
+            bucket.getValue().runs.write(out);
+            if (out.has(FormatFeature.ORDERED_DUE_TIES)) {
+                out.i64(bucket.getValue().minDueMs);
+                out.i64(bucket.getValue().maxDueMs);
+            }
         }
         if (out.has(FormatFeature.LIVE_OPTIONS)) {
             out.bool(queueDelayed != null);
@@ -263,7 +335,9 @@ public final class DelayedRuns {
         DelayedRuns delayed = new DelayedRuns();
         for (int left = in.count(); left > 0; left--) {
             long dueMs = in.i64();
-            delayed.buckets.put(dueMs, RunDeque.read(in));
+            RunDeque runs = RunDeque.read(in);
+            boolean hasRange = in.has(FormatFeature.ORDERED_DUE_TIES);
+            delayed.buckets.put(dueMs, hasRange ? new Bucket(runs, in.i64(), in.i64()) : new Bucket(runs));
         }
         if (in.has(FormatFeature.LIVE_OPTIONS) && in.bool()) {
             delayed.queueDelayed = new QueueDelayedRuns(RunDeque.read(in), in.varint(), in.varint());

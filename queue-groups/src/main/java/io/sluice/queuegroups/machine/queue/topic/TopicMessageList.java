@@ -236,7 +236,12 @@ public final class TopicMessageList {
         }
         if (delayed.mustDelay(delayMs, definition().delayMs())) {
             context.ledger().acquire(run);
-            delayed.add(context.nowMs(), delayMs, definition().delayMs(), run);
+            delayed.add(
+                    context.nowMs(),
+                    delayMs,
+                    definition().delayMs(),
+                    run,
+                    context.shard().version());
         } else {
             ready.add(run);
         }
@@ -253,7 +258,7 @@ public final class TopicMessageList {
     void copyDelayed(List<TopicMessageList> others) {
         SharedRuns distinct = new SharedRuns(context.ledger());
         others.forEach(other -> other.delayed.forEachWithDueTime(distinct::acquire));
-        distinct.forEach(run -> delayed.add(context.nowMs(), Math.max(0, run.readyMs() - context.nowMs()), run));
+        distinct.forEach(this::delayAgain);
     }
 
     /**
@@ -344,7 +349,8 @@ public final class TopicMessageList {
      * it has expired.
      */
     private void promoteDue() {
-        Run run = delayed.pollDue(context.nowMs(), totals.deliveryTtl());
+        Run run = delayed.pollDue(
+                context.nowMs(), totals.deliveryTtl(), context.shard().version());
         if (run != null && totals.deliveryTtl().expiredInDelay(run, context.nowMs())) {
             totals.countDropped(run.count(), DropReason.EXPIRED);
         } else if (run != null) {
@@ -457,7 +463,11 @@ public final class TopicMessageList {
      * Delays a run from {@link #forEachDelayedWithDueTime} until its due time. The ledger must already count the run.
      */
     void delayAgain(Run run) {
-        delayed.add(context.nowMs(), Math.max(0, run.readyMs() - context.nowMs()), run);
+        delayed.add(
+                context.nowMs(),
+                Math.max(0, run.readyMs() - context.nowMs()),
+                run,
+                context.shard().version());
     }
 
     public void forEachDelayed(Consumer<Run> visitor) {

@@ -54,7 +54,14 @@ public final class ArchiveRestore {
             switch (command.state()) {
                 case READY -> undelivered.addReady(run);
                 // Pass the due time itself with a delay of 0, so that it is not rounded a second time.
-                case DELAYED -> undelivered.delayed().add(Math.min(command.notBeforeMs(), run.expiryMs()), 0, run);
+                case DELAYED ->
+                    undelivered
+                            .delayed()
+                            .add(
+                                    Math.min(command.notBeforeMs(), run.expiryMs()),
+                                    0,
+                                    run,
+                                    context.shard().version());
                 case RETURNED -> {
                     // An archive does not record which failures the message itself caused, so all are excused.
                     int excused = context.shard().has(FormatFeature.EXCUSED_FAILURES) ? command.failures() : 0;

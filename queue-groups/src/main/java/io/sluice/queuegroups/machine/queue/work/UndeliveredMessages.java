@@ -163,7 +163,12 @@ public final class UndeliveredMessages {
 
     private void addReadyOrDelayed(Run run, long delayMs) {
         if (delayed.mustDelay(delayMs, totals.definition().delayMs())) {
-            delayed.add(context.nowMs(), delayMs, totals.definition().delayMs(), run);
+            delayed.add(
+                    context.nowMs(),
+                    delayMs,
+                    totals.definition().delayMs(),
+                    run,
+                    context.shard().version());
         } else {
             addReady(run);
         }
@@ -199,7 +204,7 @@ public final class UndeliveredMessages {
      * delay. Repeat the call while the delayed runs are due.
      */
     public void promoteDue() {
-        Run run = delayed.pollDue(context.nowMs(), ttl());
+        Run run = delayed.pollDue(context.nowMs(), ttl(), context.shard().version());
         if (run != null && ttl().expiredInDelay(run, context.nowMs())) {
             totals.drop(run, DropReason.EXPIRED);
         } else if (run != null) {
