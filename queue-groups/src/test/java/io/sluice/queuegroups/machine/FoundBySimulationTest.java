@@ -137,6 +137,19 @@ class FoundBySimulationTest {
         return machine.ledgers().usage(TENANT).unsettledRuns();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, work, topic", "2, work, stream", "2, topic, work"})
+    void ignoresAChangeOfTypeInAFormatThatCannotConvertQueues(int version, String before, String after) {
+        h.apply(new RaiseVersionCommand(version).forShard());
+        h.queue(10, QueueOptions.DEFAULT.with(Map.of("form", before)));
+        h.apply(h.subscribe(1, 10, 1));
+        h.queue(10, QueueOptions.DEFAULT.with(Map.of("form", after)));
+        h.restart();
+
+        assertThat(h.ids(h.apply(publish(100, h.openProducer(100), 1, false, 10, plain(1, 1)))))
+                .containsExactly(1L);
+    }
+
     @Test
     void usesNoEpochUpForACommandThatIsCutShort() {
         h.queue(10, QueueOptions.DEFAULT);

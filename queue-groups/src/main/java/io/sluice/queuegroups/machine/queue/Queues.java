@@ -268,7 +268,8 @@ public final class Queues {
 
     /**
      * Creates or redefines a queue with the options of its policy, and touches it. It ignores a definition that is
-     * older than the present one, or is for an erased queue.
+     * older than the present one, or is for an erased queue. It also ignores a change of type in a format that cannot
+     * convert queues: no leader logs one, and the queue's snapshot would be unreadable.
      *
      * <p>A change of type converts the queue, and erases its soft-deleted subscriptions. {@link UncommittedRecords}
      * defers such a change while a stream has unfinished Kafka transactions.
@@ -278,7 +279,9 @@ public final class Queues {
      */
     public void define(QueueDefinition own, Consumer<Subscription> closing, PendingReleases releases) {
         Queue queue = queues.find(own.queueId());
+        boolean changesForm = queue != null && queue.definition().form() != own.form();
         if (erasedIds.contains(own.queueId())
+                || changesForm && !context.shard().has(FormatFeature.FORM_CHANGES)
                 || queue != null && queue.definition().controlIndex() > own.controlIndex()
                 || uncommitted.deferIfNeeded(own)) {
             return;
@@ -294,8 +297,7 @@ public final class Queues {
             deduplication.define(definition);
             partitions.onRedefined(queue.definition(), definition);
             prepareModes(queue, definition, closing);
-            if (context.shard().has(FormatFeature.FORM_CHANGES)
-                    && definition.form() != queue.definition().form()) {
+            if (changesForm) {
                 softDeleted.eraseSubscriptions(queue, releases);
                 scheduler.removeUnfinished(queue);
                 scheduler.untouch(queue);
