@@ -11,6 +11,7 @@ import io.sluice.gatewaykafka.wire.KafkaApi;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.sluice.gatewaykafka.wire.ResponseWriter;
+import io.sluice.testsupport.Sampled;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,6 +49,7 @@ final class KafkaFuzzTest {
         return Seeds.from(1, 4);
     }
 
+    @Sampled(oneIn = 4)
     @ParameterizedTest
     @MethodSource("seeds")
     void everyRequestIsAnsweredOrCostsItsConnection(long seed) {

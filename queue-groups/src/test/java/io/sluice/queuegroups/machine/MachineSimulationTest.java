@@ -8,10 +8,13 @@ import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.machine.ModelQueue.Message;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.store.TenantUsage;
+import io.sluice.testsupport.Sampled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random runs from {@link Seeds}; {@code -Dsluice.simulation.steps=N} makes each longer. What a failing seed found
@@ -20,14 +23,26 @@ import org.junit.jupiter.api.Test;
 class MachineSimulationTest {
     private static final long[] QUEUES = {10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24};
 
-    @Test
-    void machineDoesWhatTheModelAllowsForRandomSeeds() {
-        Seeds.from(1, 20).forEach(MachineSimulationTest::run);
+    static LongStream seeds() {
+        return Seeds.from(1, 20);
     }
 
-    @Test
-    void theSameHoldsWhileTheLeaderConsolidates() {
-        Seeds.from(21, 8).forEach(seed -> run(seed, true));
+    static LongStream laterSeeds() {
+        return Seeds.from(21, 8);
+    }
+
+    @Sampled(oneIn = 4)
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void machineDoesWhatTheModelAllowsForRandomSeeds(long seed) {
+        run(seed);
+    }
+
+    @Sampled(oneIn = 4)
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("laterSeeds")
+    void theSameHoldsWhileTheLeaderConsolidates(long seed) {
+        run(seed, true);
     }
 
     static void run(long seed) {

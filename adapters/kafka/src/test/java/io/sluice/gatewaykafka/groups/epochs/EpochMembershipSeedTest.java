@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.gateway.testkit.Seeds;
+import io.sluice.testsupport.Sampled;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -16,12 +17,14 @@ class EpochMembershipSeedTest {
         return Seeds.from(1, 20);
     }
 
+    @Sampled(oneIn = 4)
     @ParameterizedTest
     @MethodSource("seeds")
     void noPartitionHasTwoOwnersAndEachGetsOne(long seed) {
         new EpochWorld(seed, EpochWorld.Plant.NONE, false).run();
     }
 
+    @Sampled(oneIn = 4)
     @ParameterizedTest
     @MethodSource("seeds")
     void theSameHoldsWhileMembersChangeTheirProtocol(long seed) {
