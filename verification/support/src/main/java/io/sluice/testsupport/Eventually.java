@@ -94,6 +94,7 @@ public final class Eventually {
             Duration deadline, Callable<T> attempt, Predicate<T> isAwaited, Predicate<Throwable> isTemporary) {
         long startNs = System.nanoTime();
         while (true) {
+            long attemptStartNs = System.nanoTime();
             T result = null;
             Throwable failure = null;
             try {
@@ -110,8 +111,9 @@ public final class Eventually {
             if (isAccepted || leftNs <= 0 || Thread.currentThread().isInterrupted()) {
                 return new Outcome<>(isAccepted, result, failure, waitedNs);
             }
-            // The pauses grow, so that short waits end soon and long ones poll seldom.
-            LockSupport.parkNanos(Math.min(leftNs, Math.min(MAX_PAUSE_NS, MIN_PAUSE_NS + waitedNs / 2)));
+            // The pauses grow, so that short waits end soon and long ones poll seldom. Costly attempts are rarer too.
+            long pauseNs = MIN_PAUSE_NS + waitedNs / 2 + 3 * (System.nanoTime() - attemptStartNs);
+            LockSupport.parkNanos(Math.min(leftNs, Math.min(MAX_PAUSE_NS, pauseNs)));
         }
     }
 
