@@ -2,6 +2,7 @@ package io.sluice.browser;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.sluice.testsupport.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -23,7 +25,6 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
-import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -33,14 +34,13 @@ import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
-import org.openqa.selenium.support.ui.WebDriverWait;
 
 /** A Chromium that finds things on a page by the words that a person reads there. All tests share it. */
 final class Browser implements BeforeEachCallback {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    private static final Duration POLL = Duration.ofMillis(100);
     private static final File DRIVER = new File("/usr/bin/chromedriver");
+    /** Chromium without its own user interface, which takes CPU time even if nothing is shown. */
+    private static final File SHELL = new File("/usr/bin/chromium-headless-shell");
+
     private static final String AXE = axe();
 
     private ChromeDriver driver;
@@ -68,7 +68,8 @@ final class Browser implements BeforeEachCallback {
         logs.enable(LogType.BROWSER, Level.ALL);
         ChromeOptions options = new ChromeOptions();
         // With browser and driver named, Selenium Manager does not run.
-        options.setBinary(System.getProperty("sluice.test.chromium", "/usr/bin/chromium"));
+        options.setBinary(
+                System.getProperty("sluice.test.chromium", SHELL.exists() ? SHELL.getPath() : "/usr/bin/chromium"));
         options.addArguments(
                 "--headless=new",
                 // Some services ignore the switches below. With this rule they find no host.
@@ -80,6 +81,11 @@ final class Browser implements BeforeEachCallback {
                 "--disable-component-update",
                 "--disable-sync",
                 "--no-first-run",
+                // Each further process loads and compiles the scripts again.
+                "--disable-site-isolation-trials",
+                "--renderer-process-limit=1",
+                "--disable-features=BackForwardCache,SpareRendererForSitePerProcess,WebUIOmniboxPopup",
+                "--disable-smooth-scrolling",
                 "--window-size=1280,900");
         if (System.getProperty("user.name").equals("root")) {
             options.addArguments("--no-sandbox");
@@ -140,8 +146,9 @@ final class Browser implements BeforeEachCallback {
     void otherTab() {
         String own = driver.getWindowHandle();
         driver.switchTo()
-                .window(waiting("there is another tab")
-                        .until(any -> driver.getWindowHandles().stream()
+                .window(await(
+                        "there is another tab",
+                        () -> driver.getWindowHandles().stream()
                                 .filter(tab -> !tab.equals(own))
                                 .findFirst()
                                 .orElse(null)));
@@ -149,11 +156,14 @@ final class Browser implements BeforeEachCallback {
 
     /** Waits until the page shows the text. */
     void sees(String text) {
-        waiting("the page shows \"" + text + "\"").until(any -> text().contains(text));
+        await("the page shows \"" + text + "\"", () -> text().contains(text));
     }
 
+    /** Returns the visible text. The driver's own method computes the style of each element in JavaScript. */
     String text() {
-        return driver.findElement(By.tagName("body")).getText();
+        return String.valueOf(driver.executeScript("return document.body.innerText"))
+                .replaceAll("\\s*\\n\\s*", "\n")
+                .replaceAll("[\\t\\u00a0]+", " ");
     }
 
     /** Clicks the button, link or label that begins with the text. */
@@ -161,7 +171,7 @@ final class Browser implements BeforeEachCallback {
         By path =
                 By.xpath("//*[self::button or self::a or self::summary or self::label][starts-with(normalize-space(), '"
                         + text + "')]");
-        waiting("\"" + text + "\" can be clicked").until(any -> {
+        await("\"" + text + "\" can be clicked", () -> {
             WebElement found = driver.findElement(path);
             return found.isDisplayed() && found.isEnabled() && hits(found);
         });
@@ -182,8 +192,7 @@ final class Browser implements BeforeEachCallback {
                 addEventListener("click", window.aim, { capture: true, once: true });
                 """, element);
         element.click();
-        return waiting("the page answers")
-                .until(any -> driver.executeScript("return window.missed ? 'miss' : 'hit'"))
+        return await("the page answers", () -> driver.executeScript("return window.missed ? 'miss' : 'hit'"))
                 .equals("hit");
     }
 
@@ -193,20 +202,20 @@ final class Browser implements BeforeEachCallback {
                 "Browser.setDownloadBehavior",
                 Map.of("behavior", "allow", "downloadPath", String.valueOf(file.getParent())));
         click(button);
-        waiting(file + " is saved").until(any -> file.toFile().length() > 0);
+        await(file + " is saved", () -> file.toFile().length() > 0);
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 
     /** Answers a question with its red button. */
     void agree() {
-        waiting("the answer can be given").until(any -> first("dialog .danger").isEnabled());
+        await("the answer can be given", () -> first("dialog .danger").isEnabled());
         first("dialog .danger").click();
     }
 
     /** Types into the field of that name, in place of what it holds. */
     void type(String field, String text) {
         By name = By.cssSelector("main [name='" + field + "']");
-        waiting("there is a field " + field).until(any -> {
+        await("there is a field " + field, () -> {
             driver.findElement(name).sendKeys(Keys.chord(Keys.CONTROL, "a"), text);
             return true;
         });
@@ -232,7 +241,7 @@ final class Browser implements BeforeEachCallback {
     }
 
     WebElement first(String selector) {
-        return waiting("there is " + selector).until(any -> driver.findElement(By.cssSelector(selector)));
+        return await("there is " + selector, () -> driver.findElement(By.cssSelector(selector)));
     }
 
     /** As somebody sees it whose system is set to dark colours, or to light ones. */
@@ -272,15 +281,16 @@ final class Browser implements BeforeEachCallback {
             driver.executeCdpCommand(
                     "Emulation.setDeviceMetricsOverride",
                     Map.of("width", width, "height", 2_200, "deviceScaleFactor", 1, "mobile", false));
-            waiting(name + " fits into " + width + " px")
-                    .until(any -> driver.executeScript("return document.documentElement.scrollWidth <= innerWidth"));
+            await(
+                    name + " fits into " + width + " px",
+                    () -> driver.executeScript("return document.documentElement.scrollWidth <= innerWidth"));
             if (folder != null) {
                 Files.write(Path.of(folder, name + "-" + width + ".png"), driver.getScreenshotAs(OutputType.BYTES));
             }
         }
         driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
         // The page learns of it later, and hides some columns until then.
-        waiting(name + " is wide again").until(any -> driver.executeScript("return innerWidth > 390"));
+        await(name + " is wide again", () -> driver.executeScript("return innerWidth > 390"));
     }
 
     /** Presses keys, wherever the focus is. */
@@ -303,9 +313,9 @@ final class Browser implements BeforeEachCallback {
 
     /** Waits until the first elements that match have these texts. */
     void seesFirst(String selector, String... texts) {
-        waiting(selector + " begin with " + List.of(texts))
-                .until(any ->
-                        texts(selector).stream().limit(texts.length).toList().equals(List.of(texts)));
+        await(
+                selector + " begin with " + List.of(texts),
+                () -> texts(selector).stream().limit(texts.length).toList().equals(List.of(texts)));
     }
 
     /** Sets the clock of the open page ahead. */
@@ -330,11 +340,13 @@ final class Browser implements BeforeEachCallback {
                 .toList();
     }
 
-    private WebDriverWait waiting(String forWhat) {
-        WebDriverWait wait = new WebDriverWait(driver, PATIENCE, POLL);
-        // While a page is replaced, the driver reports stale elements also as unknown errors.
-        wait.ignoring(WebDriverException.class);
-        wait.withMessage(() -> forWhat + "; it shows:\n" + text());
-        return wait;
+    /** Returns the first result that is neither null nor false. */
+    private <T> T await(String what, Callable<T> question) {
+        try {
+            // While a page is replaced, the driver reports stale elements also as unknown errors.
+            return Eventually.gets(question);
+        } catch (AssertionError late) {
+            throw new AssertionError("still waiting until " + what + "; the page shows:\n" + text(), late);
+        }
     }
 }

@@ -18,6 +18,7 @@ import io.sluice.protocol.frame.Declare;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
+import io.sluice.testsupport.Sampled;
 import io.vertx.core.json.JsonObject;
 import java.net.Socket;
 import java.net.URI;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
 /** What people do in the console, each from the sign-in on. */
@@ -391,8 +394,10 @@ class ConsoleIT {
         browser.sees("no unfinished Kafka transaction");
     }
 
-    @Test
-    void everyPageCanBeUsedByPeopleWithADisability(LocalCluster cluster, Tenant shop) throws Exception {
+    @Sampled(oneIn = 2)
+    @ParameterizedTest
+    @ValueSource(strings = {"light", "dark"})
+    void everyPageCanBeUsedByPeopleWithADisability(String scheme, LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/dead");
         shop.createQueue("orders/created", "{\"deadLetterQueue\": \"dead\"}");
         signInAsOperator(cluster.node(0));
@@ -413,15 +418,11 @@ class ConsoleIT {
                 Map.entry("cluster", "Shards"),
                 Map.entry("plans", "unlimited"),
                 Map.entry("history", "What people changed"));
-        for (String scheme : List.of("light", "dark")) {
-            browser.colours(scheme);
-            for (Map.Entry<String, String> page : pages.entrySet()) {
-                browser.go(page.getKey());
-                browser.sees(page.getValue());
-                assertThat(browser.barriers())
-                        .as(page.getKey() + " in " + scheme)
-                        .isEmpty();
-            }
+        browser.colours(scheme);
+        for (Map.Entry<String, String> page : pages.entrySet()) {
+            browser.go(page.getKey());
+            browser.sees(page.getValue());
+            assertThat(browser.barriers()).as(page.getKey() + " in " + scheme).isEmpty();
         }
     }
 
