@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Vert.x's TCP and SockJS bridges on loopback, in a JVM that ends with this one at the latest. */
 final class HomeBridges implements AutoCloseable {
-    static final Path JARS = Path.of("../../target/vertx-bridges");
+    private static final Path JARS = Path.of("../../target/vertx-bridges");
 
     private final List<Integer> ports = FreePorts.choose(2);
     private final Process process;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Artemis on loopback, in a JVM that ends with this one at the latest. */
 final class HomeArtemis implements AutoCloseable {
-    static final Path JARS = Path.of("../../target/artemis");
+    private static final Path JARS = Path.of("../../target/artemis");
 
     final int port;
     private final Path folder;

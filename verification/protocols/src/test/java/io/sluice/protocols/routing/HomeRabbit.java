@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The RabbitMQ of {@code build/tools.sh}, with its management API and its shovel. */
+/** The RabbitMQ of {@code build/tools.sh rabbitmq}, with its management API and its shovel. */
 final class HomeRabbit implements AutoCloseable {
     private final List<Integer> ports = FreePorts.choose(4);
     private final Path folder;
@@ -24,10 +24,6 @@ final class HomeRabbit implements AutoCloseable {
         this.folder = folder;
         this.process = script().redirectOutput(Path.of("target", "rabbitmq.log").toFile())
                 .start();
-    }
-
-    static boolean isInstalled() {
-        return Files.exists(Path.of("../../target/tools/rabbitmq/bin"));
     }
 
     private ProcessBuilder script(String... arguments) {

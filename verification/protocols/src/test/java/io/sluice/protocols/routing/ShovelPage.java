@@ -7,6 +7,7 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
+import com.rabbitmq.client.Envelope;
 import io.sluice.protocols.Account;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
@@ -17,54 +18,87 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Moves a live backlog with the commands in {@code move-from-rabbitmq.md}. */
+/** Moves a live backlog to Sluice as {@code move-from-rabbitmq.md} says, and checks what arrives. */
 final class ShovelPage {
     private static final Path PAGE = Path.of("../../docs/operations/move-from-rabbitmq.md");
+    private static final Pattern COMMAND = Pattern.compile("rabbitmqctl (\\w+)([^'\\n]*)(?:'([^']*)')?");
     private static final int BACKLOG_COUNT = 1_500;
     private static final int ALL_COUNT = 2_500;
 
-    private final HomeRabbit rabbit;
     private final Account account;
-    private final Vhost from;
     private final Vhost to;
-    private final String page;
+    private final String commands;
     private int publishedCount;
 
-    ShovelPage(HomeRabbit rabbit, Account account) throws Exception {
-        this.rabbit = rabbit;
+    /** The old queue with its shovel. */
+    interface Shovel extends AutoCloseable {
+        /** Puts a message into the old queue. */
+        void publish(String body) throws IOException;
+
+        void start() throws Exception;
+
+        /** Waits until the old queue is empty, and removes the shovel. */
+        void finish() throws Exception;
+
+        @Override
+        void close() throws IOException;
+    }
+
+    interface ShovelFactory {
+        Shovel create(ShovelPage page) throws Exception;
+    }
+
+    ShovelPage(Account account) throws IOException {
         this.account = account;
-        this.from = rabbit.newVhost();
         this.to = Vhost.of(account, "amqp");
-        String text = Files.readString(PAGE);
-        assertThat(text).contains("shovel -p 'publish:amqp/*'", "@sluice.example:5672/");
-        this.page = text.replace("shop", from.name())
+        assertThat(Files.readString(PAGE)).contains("shovel -p 'publish:amqp/*'", "@sluice.example:5672/");
+        this.commands = commands()
                 .replace("acme", account.name())
                 .replace("sluice.example:5672", Account.HOST + ":" + to.amqpPort())
                 .replace("KEY", account.newKey("shovel", "publish:amqp/*"));
     }
 
-    void follow() throws Exception {
-        try (Connection theirs = from.connect();
-                Connection ours = to.connect()) {
-            Channel publisher = withQueue(theirs);
+    /** The page's calls of {@code rabbitmqctl}, as they are written. */
+    static String commands() throws IOException {
+        return COMMAND.matcher(Files.readString(PAGE))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** The arguments of one of these calls, with this tenant's address and API key. */
+    List<String> arguments(String command) {
+        MatchResult call = COMMAND.matcher(commands)
+                .results()
+                .filter(each -> each.group(1).equals(command))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(PAGE + " lacks rabbitmqctl " + command));
+        return Stream.concat(Stream.of((command + call.group(2)).split(" ")), Stream.ofNullable(call.group(3)))
+                .toList();
+    }
+
+    /** Returns the forms in which a consumer on Sluice gets the messages. */
+    List<String> follow(ShovelFactory shovels) throws Exception {
+        try (Connection ours = to.connect();
+                Shovel shovel = shovels.create(this)) {
             BlockingQueue<Delivery> arrived = new LinkedBlockingQueue<>();
-            publishUpTo(BACKLOG_COUNT, publisher);
+            publishUpTo(BACKLOG_COUNT, shovel);
             withQueue(ours).basicConsume("orders", true, (tag, delivery) -> arrived.add(delivery), tag -> {});
 
-            run("set_parameter");
-            Eventually.gets(() -> !arrived.isEmpty());
-            publishUpTo((BACKLOG_COUNT + ALL_COUNT) / 2, publisher);
+            shovel.start();
+            Eventually.holds("the first message", () -> !arrived.isEmpty());
+            publishUpTo((BACKLOG_COUNT + ALL_COUNT) / 2, shovel);
             closeShovelConnection();
-            publishUpTo(ALL_COUNT, publisher);
+            publishUpTo(ALL_COUNT, shovel);
 
-            Eventually.gets(() -> bodies(arrived).contains("m" + (ALL_COUNT - 1)));
-            Eventually.gets(() -> run("list_queues").contains("orders\t0"));
-            run("clear_parameter");
+            Eventually.holds("the last message", () -> bodies(arrived).contains("m" + (ALL_COUNT - 1)));
+            shovel.finish();
             assertThat(bodies(arrived))
                     .isEqualTo(
                             IntStream.range(0, ALL_COUNT).mapToObj(i -> "m" + i).toList());
@@ -72,17 +106,25 @@ final class ShovelPage {
             assertThat(arrived.element().getProperties())
                     .hasToString(properties(account.name()).toString());
             assertThat(arrived.element().getEnvelope().getRoutingKey()).isEqualTo("orders");
+            return arrived.stream().map(this::describe).distinct().sorted().toList();
         }
     }
 
-    private static Channel withQueue(Connection connection) throws IOException {
+    private String describe(Delivery delivery) {
+        Envelope envelope = delivery.getEnvelope();
+        return "exchange '%s', routing key %s, %s"
+                .formatted(envelope.getExchange(), envelope.getRoutingKey(), delivery.getProperties())
+                .replace("user-id=" + account.name(), "user-id=TENANT");
+    }
+
+    static Channel withQueue(Connection connection) throws IOException {
         Channel channel = connection.createChannel();
         channel.queueDeclare("orders", true, false, false, Map.of("x-dead-letter-exchange", "amq.fanout"));
         channel.queueBind("orders", "amq.topic", "order.*");
         return channel;
     }
 
-    private static AMQP.BasicProperties properties(String user) {
+    static AMQP.BasicProperties properties(String user) {
         return new AMQP.BasicProperties.Builder()
                 .deliveryMode(2)
                 .userId(user)
@@ -93,10 +135,9 @@ final class ShovelPage {
                 .build();
     }
 
-    private void publishUpTo(int count, Channel channel) throws IOException {
+    private void publishUpTo(int count, Shovel shovel) throws IOException {
         while (publishedCount < count) {
-            channel.basicPublish(
-                    "amq.topic", "order.new", properties(from.user()), ("m" + publishedCount++).getBytes(UTF_8));
+            shovel.publish("m" + publishedCount++);
         }
     }
 
@@ -115,13 +156,5 @@ final class ShovelPage {
                     .getJsonObject(0);
             return account.admin("DELETE", "/connections/" + shovel.getValue("id"), "");
         });
-    }
-
-    private String run(String command) throws Exception {
-        Matcher line = Pattern.compile("rabbitmqctl (" + command + "[^'\\n]*)(?:'([^']*)')?")
-                .matcher(page);
-        assertThat(line.find()).as(command + " on the page").isTrue();
-        return rabbit.control(Stream.concat(Stream.of(line.group(1).split(" ")), Stream.ofNullable(line.group(2)))
-                .toArray(String[]::new));
     }
 }

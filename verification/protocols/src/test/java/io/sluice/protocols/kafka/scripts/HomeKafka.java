@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One Kafka node on loopback, without logins. */
 final class HomeKafka implements AutoCloseable {
-    static final Path JARS = Path.of("../../target/kafka").toAbsolutePath();
+    private static final Path JARS = Path.of("../../target/kafka").toAbsolutePath();
 
     private static final String SETTINGS_FILE = "server.properties";
     private static final String SETTINGS = """

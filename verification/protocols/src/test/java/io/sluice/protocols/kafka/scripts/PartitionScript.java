@@ -226,9 +226,19 @@ final class PartitionScript implements BrokerScript {
 
     private long search(int partition, long timeMs) {
         var found = list(partition, timeMs);
-        notes.add("search %d in %d: %s, offset %d, time %d"
-                .formatted(timeMs, partition, Errors.forCode(found.errorCode()), found.offset(), found.timestamp()));
+        notes.add("search %s in %d: %s, offset %d, time %s"
+                .formatted(
+                        time(timeMs),
+                        partition,
+                        Errors.forCode(found.errorCode()),
+                        found.offset(),
+                        time(found.timestamp())));
         return found.offset();
+    }
+
+    /** Relative to the first time, so that each run notes the same. The special values are not positive. */
+    private static String time(long timeMs) {
+        return timeMs <= 0 ? Long.toString(timeMs) : "T+" + (timeMs - FIRST_MS);
     }
 
     private ListOffsetsPartitionResponse list(int partition, long timeMs) {
@@ -278,10 +288,10 @@ final class PartitionScript implements BrokerScript {
                     .get(0);
             for (var each : FetchResponse.recordsOrFail(got).records()) {
                 if (each.offset() >= wanted.fetchOffset()) {
-                    notes.add("record %d at %d: %s %s %s"
+                    notes.add("record %d at %s: %s %s %s"
                             .formatted(
                                     each.offset(),
-                                    each.timestamp(),
+                                    time(each.timestamp()),
                                     text(each.key()),
                                     text(each.value()),
                                     Arrays.toString(each.headers())));

@@ -39,7 +39,6 @@ record ScriptedBroker(int port, String token, Properties settings, Admin admin) 
         return new ScriptedBroker(kafka.port, "", settings, Admin.create(settings));
     }
 
-    /** @param patience Kafka needs over a minute to start while the system tests fill the cores */
     void awaitCoordinator(Duration patience) {
         Eventually.gets(
                 patience, () -> admin.listConsumerGroupOffsets("none").all().get());
