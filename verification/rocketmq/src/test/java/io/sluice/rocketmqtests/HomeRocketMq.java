@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /** A name server and a broker of RocketMQ on loopback, without logins. Their JVM ends with this one at the latest. */
 final class HomeRocketMq implements AutoCloseable {
-    static final Path JARS = Path.of("../../target/rocketmq");
+    private static final Path JARS = Path.of("../../target/rocketmq");
 
     private static final String READY = "ready ";
 
