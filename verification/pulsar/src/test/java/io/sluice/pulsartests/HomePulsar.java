@@ -12,7 +12,7 @@ import org.apache.pulsar.client.api.ClientBuilder;
 
 /** A standalone Pulsar on loopback, which checks no logins. Its JVM ends with this one at the latest. */
 final class HomePulsar implements AutoCloseable {
-    static final Path JARS = Path.of("../../target/pulsar");
+    private static final Path JARS = Path.of("../../target/pulsar");
 
     private final Process process;
 
@@ -49,7 +49,7 @@ final class HomePulsar implements AutoCloseable {
         // In a seek, Pulsar closes a reader first, and then removes its subscription and moves its cursor. On a loaded
         // machine, a reader that reconnects after the default 100 ms sometimes gets no more messages.
         ClientBuilder client = new PulsarAccess(words[1], "unchecked").client().startingBackoffInterval(2, SECONDS);
-        return new ScriptedBroker("pulsar", client.build(), new AdminCalls(words[2], ""));
+        return new ScriptedBroker(client.build(), new AdminCalls(words[2], ""));
     }
 
     @Override

@@ -4,7 +4,7 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 
 /** One of the two brokers that are compared. All scripts share its client, since each client has many threads. */
-record ScriptedBroker(String name, PulsarClient client, AdminCalls admin) implements AutoCloseable {
+record ScriptedBroker(PulsarClient client, AdminCalls admin) implements AutoCloseable {
     @Override
     public void close() throws PulsarClientException {
         client.close();
