@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs the linters and the third-party clients that tests drive, in pinned versions, into target/tools.
 # Does nothing where they are current. Needs npm and micromamba.
+# "tools.sh BROKER…" installs only those brokers. Tests need a broker only to record a transcript.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -31,6 +32,22 @@ from_maven() {
   cp "$pom" "$into/installed"
 }
 
+install_broker() {
+  case $1 in
+    rabbitmq) from_conda_forge rabbitmq rabbitmq-server=4.2.5 ;;
+    artemis | kafka | pulsar | rocketmq | vertx-bridges) from_maven "$1" ;;
+    *)
+      echo "$0: there is no broker '$1': name artemis, kafka, pulsar, rabbitmq, rocketmq or vertx-bridges" >&2
+      exit 2
+      ;;
+  esac
+}
+
+if (($# > 0)); then
+  for broker; do install_broker "$broker"; done
+  exit
+fi
+
 {
   from_npm sqs verification/sqs/src/test/clients
   from_npm protocols verification/protocols/src/test/clients
@@ -38,14 +55,11 @@ from_maven() {
 } &
 npm=$!
 from_conda_forge conda "${CONDA_PACKAGES[@]}"
-from_conda_forge rabbitmq rabbitmq-server=4.2.5
 from_conda_forge seaweedfs seaweedfs=4.18
-from_maven artemis
+# Tests run the tools and clients among the jars of Kafka and RocketMQ.
 from_maven kafka
-from_maven pulsar
-from_maven pulsar-spring
 from_maven rocketmq
+from_maven pulsar-spring
 from_maven rocketmq-4
 from_maven rocketmq-spring
-from_maven vertx-bridges
 wait "$npm"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the RabbitMQ of build/tools.sh on loopback, for tests and benchmarks, until its standard input ends:
+# Runs the RabbitMQ of "build/tools.sh rabbitmq" on loopback, for tests and benchmarks, until its standard input ends:
 #   rabbitmq.sh FOLDER AMQP_PORT EPMD_PORT DISTRIBUTION_PORT
 # With further arguments, it runs rabbitmqctl for that node. The user is test:test, the vhosts are t0 to t7.
 # With MANAGEMENT_PORT in the environment, it also runs the management API there, and the shovel.

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "Compare Sluice with Kafka, Artemis and RabbitMQ, using one producer with confirms and one consumer with"
                     + " acks.",
             "First fetch the brokers: run ./mvnw -f verification/benchmark/peers/kafka.xml, the same command with"
-                    + " artemis.xml, and build/tools.sh for RabbitMQ."
+                    + " artemis.xml, and build/tools.sh rabbitmq."
         })
 final class PeersBench implements Callable<Integer> {
     private static final List<String> PEERS =

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         description = {
             "Compare AMQP 0-9-1 with RabbitMQ: the rate, the latency beside four noisy neighbours, and short-lived"
                     + " queues.",
-            "First run build/tools.sh, and ./mvnw -f verification/benchmark/peers/perf-test.xml."
+            "First run build/tools.sh rabbitmq, and ./mvnw -f verification/benchmark/peers/perf-test.xml."
         })
 final class RabbitBench implements Callable<Integer> {
     private static final int FLOODS = 4;

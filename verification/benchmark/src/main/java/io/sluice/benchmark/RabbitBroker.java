@@ -24,7 +24,7 @@ final class RabbitBroker implements AutoCloseable {
     RabbitBroker(Options options, int nodeCount) throws Exception {
         if (!Files.isDirectory(Path.of("target/tools/rabbitmq"))) {
             throw new IOException(
-                    "there is no target/tools/rabbitmq: run build/tools.sh, and this in the root of the checkout");
+                    "there is no target/tools/rabbitmq: run build/tools.sh rabbitmq, and this in the checkout's root");
         }
         List<Integer> ports = FreePorts.choose(1 + 2 * nodeCount);
         this.folder = Files.createTempDirectory(Files.createDirectories(options.folder()), "rabbitmq-");

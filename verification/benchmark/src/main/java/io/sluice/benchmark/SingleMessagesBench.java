@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Find the highest total rate at which many tenants, each with a producer and a consumer of single messages,"
                     + " have a p99 under 25 ms. Compare it with NATS, RabbitMQ and a plain echo with fsync.",
-            "First install Debian's nats-server, and run build/tools.sh for RabbitMQ."
+            "First install Debian's nats-server, and run build/tools.sh rabbitmq."
         })
 final class SingleMessagesBench implements Callable<Integer> {
     private static final List<String> PEERS = List.of("nats", "rabbitmq", "echo", "none");
