@@ -19,7 +19,8 @@ abstract class FreezeCases {
     /** Longer than the grid waits before it gives a silent member up. */
     private static final int FROZEN_S = Integer.getInteger("sluice.test.frozenSeconds", 15);
 
-    private static final int FLOOD_BYTES = 768 << 20;
+    private static final int HEAP_MB = 256;
+    private static final int FLOOD_BYTES = ((HEAP_MB + ProcessFaultsIT.DIRECT_MB) * 3 / 2) << 20;
     private static final int BODY_BYTES = 16 << 10;
 
     private static final TestCluster cluster = ProcessFaultsIT.CLUSTER;
@@ -82,10 +83,7 @@ abstract class FreezeCases {
         cluster.awaitReplicas(thawed);
     }
 
-    /**
-     * A node's heap and its direct memory hold 256 MB each: what the others kept for a silent one without bound would
-     * not fit.
-     */
+    /** The flood exceeds a node's heap and direct memory together, so no node can buffer it for the silent one. */
     @Test
     void memoryOfTheOthersStaysBoundedWhileANodeWithAConsumerStandsStill() throws Exception {
         String key = cluster.onboard(0, "flood", "orders/created");

@@ -19,8 +19,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What clients see when nodes of a cluster are killed under load. */
-@Timeout(180)
+/**
+ * What clients see when nodes of a cluster are killed under load. The restart of a node costs more than its clients do,
+ * so all kinds of client share one kill. Each kind has its own queue in one group.
+ */
+@Timeout(300)
 abstract class KillCases {
     private static final int KEPT = 50;
 
@@ -32,12 +35,15 @@ abstract class KillCases {
             int leader = load.leader(0);
             int second = TestCluster.after(leader, 1);
             int third = TestCluster.after(leader, 2);
-            load.consumeOn(third).consumeOn(second).produceOn(second).passes(1_000);
+            MovingConsumer moving = new MovingConsumer(load, "leader", leader);
             Inbox keeping = Inbox.of(load.connect(third), "orders/kept");
-            List<Delivery> kept = keep(load, second, keeping);
+            List<Delivery> kept = keep(load, second, "kept", keeping);
+            load.consumeOn(third).consumeOn(second).produceOn(second).passes(1_000);
             load.takeLongestGapMs();
 
+            moving.acksBeforeTheKill();
             cluster.local().kill(leader);
+            moving.keepsItsUnackedMessagesOnAnotherNode();
             load.passes(2_000);
             Load.tell("leader killed: no confirm for " + load.takeLongestGapMs() + " ms");
             cluster.startNode(leader);
@@ -48,82 +54,64 @@ abstract class KillCases {
             kept.forEach(Delivery::ack);
             cluster.awaitEmpty(second, "leader", "orders/kept");
             load.awaitEmpty(leader);
+            cluster.awaitReplicas(leader);
         }
     }
 
     @Test
-    void aConsumerKeepsWhatItHasInHandWhenItsNodeIsKilled() throws Exception {
-        try (Load load = Load.of(cluster, "hand")) {
-            goesOnElsewhereWithWhatItHas(load, "hand", TestCluster.after(load.leader(0), 1));
+    void clientsOfAKilledNodeGoOnThroughAnotherOrLoseTheirUnackedMessages() throws Exception {
+        try (Load load = Load.of(cluster, "follower")) {
+            int leader = load.leader(0);
+            int killed = TestCluster.after(leader, 1);
+            MovingConsumer moving = new MovingConsumer(load, "follower", killed);
+            load.consumeOn(TestCluster.after(leader, 2))
+                    .consumeOn(killed)
+                    .produceOn(killed)
+                    .passes(1_000);
+
+            try (RawClient leaving = Eventually.succeeds(() -> subscribe(killed, "follower", load.key()))) {
+                publish(load, leader, "kept");
+                receiveAll(leaving);
+                load.passes(100).takeLongestGapMs();
+                moving.acksBeforeTheKill();
+                cluster.local().kill(killed);
+            }
+            moving.keepsItsUnackedMessagesOnAnotherNode();
+            load.passes(2_000);
+            Load.tell("node of the clients killed: no confirm for " + load.takeLongestGapMs() + " ms");
+            awaitMessagesOfTheClientThatLeft(load, "follower", leader);
+            cluster.startNode(killed);
+            load.passes(2_000).finish("node of the clients killed");
+            load.awaitEmpty(killed);
+            cluster.awaitReplicas(killed);
         }
     }
 
     @Test
-    void aConsumerKeepsWhatItHasInHandWhenItsNodeIsKilledThatAlsoLeads() throws Exception {
-        try (Load load = Load.of(cluster, "lead")) {
-            goesOnElsewhereWithWhatItHas(load, "lead", load.leader(0));
+    void nothingIsLostWhenAllNodesAreKilledAndStartedAgain() throws Exception {
+        try (Load load = Load.of(cluster, "all")) {
+            load.consumeOn(0).consumeOn(1).produceOn(2).passes(1_000);
+            for (int node = 0; node < TestCluster.SIZE; node++) {
+                cluster.local().kill(node);
+            }
+            cluster.startAll();
+            load.passes(1_000).finish("all nodes killed");
         }
-    }
-
-    /**
-     * What comes after the messages in hand comes next: were these delivered again, they would come before it, since
-     * they regain their place.
-     */
-    private static void goesOnElsewhereWithWhatItHas(Load load, String tenant, int killed) throws Exception {
-        int other = TestCluster.after(killed, 1);
-        cluster.define(0, tenant, "orders/kept", new JsonObject().put("orderByKey", true));
-        Inbox keeping = Inbox.of(load.connect(killed), "orders/kept");
-        List<Delivery> kept = keep(load, other, keeping);
-        Inbox rival = Inbox.of(load.connect(other), "orders/kept");
-        kept.get(0).ack();
-        try (Publisher publisher = load.connect(other).publisher("orders")) {
-            cluster.local().kill(killed);
-            kept.get(1).ack();
-            publisher.publish("kept", Message.of("later").withKey("key"), (sequence, rejection) -> {});
-            Delivery later = keeping.next();
-            assertThat(Inbox.text(later)).isEqualTo("later");
-            assertThat(later.deliveryCount()).isEqualTo(1);
-            later.ack();
-        }
-        kept.subList(2, KEPT).forEach(Delivery::ack);
-        cluster.awaitEmpty(other, tenant, "orders/kept");
-        assertThat(keeping.waiting()).isZero();
-        assertThat(rival.waiting()).isZero();
-        assertThat(keeping.consumer().ended()).isNotDone();
-        cluster.startNode(killed);
-        cluster.awaitReplicas(killed);
     }
 
     /**
      * Its node and its client stay away, so the leader learns of no newer start. The messages return when the node was
      * silent for long enough.
      */
-    @Test
-    void messagesOfAConsumerReturnWhenItsNodeIsKilledAndItsClientStaysAway() throws Exception {
-        try (Load load = Load.of(cluster, "away")) {
-            int leader = load.leader(0);
-            int killed = TestCluster.after(leader, 1);
-            try (RawClient leaving = Eventually.succeeds(() -> subscribe(killed, "away", load.key()))) {
-                publish(load, leader);
-                int got = 0;
-                while (got < KEPT) {
-                    for (Frame frame : read(leaving)) {
-                        got += frame instanceof Deliver deliver ? deliver.count() : 0;
-                    }
-                }
-                cluster.local().kill(killed);
-            }
-
-            Inbox next = Inbox.of(load.connect(leader), "orders/kept");
-            for (int n = 0; n < KEPT; n++) {
-                Delivery again = next.next();
-                assertThat(Inbox.text(again)).isEqualTo("m" + n);
-                assertThat(again.deliveryCount()).isEqualTo(2);
-                again.ack();
-            }
-            cluster.awaitEmpty(leader, "away", "orders/kept");
-            cluster.startNode(killed);
+    private static void awaitMessagesOfTheClientThatLeft(Load load, String tenant, int through) throws Exception {
+        Inbox next = Inbox.of(load.connect(through), "orders/kept");
+        for (int n = 0; n < KEPT; n++) {
+            Delivery again = next.next();
+            assertThat(Inbox.text(again)).isEqualTo("m" + n);
+            assertThat(again.deliveryCount()).isEqualTo(2);
+            again.ack();
         }
+        cluster.awaitEmpty(through, tenant, "orders/kept");
     }
 
     /** Fails while the node knows no leader. */
@@ -148,16 +136,25 @@ abstract class KillCases {
         return frames;
     }
 
-    private static void publish(Load load, int through) throws Exception {
-        try (Publisher publisher = load.connect(through).publisher("orders")) {
-            IntStream.range(0, KEPT)
-                    .mapToObj(n -> Message.of("m" + n).withKey("key"))
-                    .forEach(message -> publisher.publish("kept", message, (sequence, rejection) -> {}));
+    private static void receiveAll(RawClient client) throws IOException {
+        int got = 0;
+        while (got < KEPT) {
+            for (Frame frame : read(client)) {
+                got += frame instanceof Deliver deliver ? deliver.count() : 0;
+            }
         }
     }
 
-    private static List<Delivery> keep(Load load, int publishing, Inbox inbox) throws Exception {
-        publish(load, publishing);
+    private static void publish(Load load, int through, String queue) throws Exception {
+        try (Publisher publisher = load.connect(through).publisher("orders")) {
+            IntStream.range(0, KEPT)
+                    .mapToObj(n -> Message.of("m" + n).withKey("key"))
+                    .forEach(message -> publisher.publish(queue, message, (sequence, rejection) -> {}));
+        }
+    }
+
+    private static List<Delivery> keep(Load load, int publishing, String queue, Inbox inbox) throws Exception {
+        publish(load, publishing, queue);
         List<Delivery> kept = new ArrayList<>();
         while (kept.size() < KEPT) {
             kept.add(inbox.next());
@@ -165,35 +162,49 @@ abstract class KillCases {
         return kept;
     }
 
-    @Test
-    void clientsOfAKilledNodeGoOnThroughAnother() throws Exception {
-        try (Load load = Load.of(cluster, "follower")) {
-            int leader = load.leader(0);
-            int killed = TestCluster.after(leader, 1);
-            load.consumeOn(TestCluster.after(leader, 2))
-                    .consumeOn(killed)
-                    .produceOn(killed)
-                    .passes(1_000);
-            load.takeLongestGapMs();
+    /** A consumer with unacked messages on the node that will be killed, and its rival on another node. */
+    private static final class MovingConsumer {
+        private static final String NAME = "moving";
+        private static final String QUEUE = "orders/" + NAME;
 
-            cluster.local().kill(killed);
-            load.passes(2_000);
-            Load.tell("node of the clients killed: no confirm for " + load.takeLongestGapMs() + " ms");
-            cluster.startNode(killed);
-            load.passes(2_000).finish("node of the clients killed");
-            load.awaitEmpty(killed);
+        private final String tenant;
+        private final int other;
+        private final Inbox keeping;
+        private final Inbox rival;
+        private final List<Delivery> kept;
+        private final Publisher publisher;
+
+        MovingConsumer(Load load, String tenant, int killed) throws Exception {
+            this.tenant = tenant;
+            other = TestCluster.after(killed, 1);
+            cluster.define(killed, tenant, QUEUE, new JsonObject().put("orderByKey", true));
+            TestNode.awaitInForce(cluster.node(other), tenant);
+            keeping = Inbox.of(load.connect(killed), QUEUE);
+            kept = keep(load, other, NAME, keeping);
+            rival = Inbox.of(load.connect(other), QUEUE);
+            publisher = load.connect(other).publisher("orders");
         }
-    }
 
-    @Test
-    void nothingIsLostWhenAllNodesAreKilledAndStartedAgain() throws Exception {
-        try (Load load = Load.of(cluster, "all")) {
-            load.consumeOn(0).consumeOn(1).produceOn(2).passes(1_000);
-            for (int node = 0; node < TestCluster.SIZE; node++) {
-                cluster.local().kill(node);
+        /** The node may take this ack with it. */
+        void acksBeforeTheKill() {
+            kept.get(0).ack();
+        }
+
+        /** A redelivered message would regain its place, and so arrive before the later one. */
+        void keepsItsUnackedMessagesOnAnotherNode() throws Exception {
+            try (publisher) {
+                kept.get(1).ack();
+                publisher.publish(NAME, Message.of("later").withKey("key"), (sequence, rejection) -> {});
+                Delivery later = keeping.next();
+                assertThat(Inbox.text(later)).isEqualTo("later");
+                assertThat(later.deliveryCount()).isEqualTo(1);
+                later.ack();
             }
-            cluster.startAll();
-            load.passes(1_000).finish("all nodes killed");
+            kept.subList(2, KEPT).forEach(Delivery::ack);
+            cluster.awaitEmpty(other, tenant, QUEUE);
+            assertThat(keeping.waiting()).isZero();
+            assertThat(rival.waiting()).isZero();
+            assertThat(keeping.consumer().ended()).isNotDone();
         }
     }
 }
