@@ -29,7 +29,10 @@ class ChaosIT {
 
     private static final Load LOAD = new Load(3, 2_000);
 
-    /** A node that starts after the switch finds encrypted and plain entries in its log. */
+    /**
+     * A node that starts after the switch finds encrypted and plain entries in its log. Little memory comes last, where
+     * it needs one restart instead of two.
+     */
     private static final List<ChaosFault> FAULTS = List.of(
             ChaosFault.CUT_CLIENTS,
             ChaosFault.REST,
@@ -37,13 +40,13 @@ class ChaosIT {
             ChaosFault.MOVE_PARTITIONS,
             ChaosFault.CUT_LEADER,
             ChaosFault.POWER_CUT,
-            ChaosFault.LITTLE_MEMORY,
             ChaosFault.KILL_MAJORITY,
             ChaosFault.SWITCH_ENCRYPTION,
             ChaosFault.DISK_FAILS,
             ChaosFault.DELAY,
             ChaosFault.DISK_SLOW,
-            ChaosFault.CLOCK_JUMP);
+            ChaosFault.CLOCK_JUMP,
+            ChaosFault.LITTLE_MEMORY);
 
     /** Delays need the kernel's netem, and clock jumps a C compiler. The run says if it leaves them out. */
     @Test

@@ -25,7 +25,7 @@ public final class ChaosRun {
     /** Pause before the first fault of a timed run, while all JVMs compile. Times count from that fault on. */
     private static final int WARMUP_MS = 15_000;
     /** Only for an untimed run with each fault once. */
-    private static final int START_SLOWDOWN = 10;
+    private static final int WAIT_SLOWDOWN = 10;
 
     private final ChaosOptions options;
     private final Consumer<String> progress;
@@ -48,7 +48,7 @@ public final class ChaosRun {
                 ChaosCluster ground = ChaosCluster.prepare(options, progress)) {
             Patience patience = new Patience(this::nowUs, ChaosFault.UNBOUNDED_US);
             Judge judge = new Judge(journal, this::nowUs, patience);
-            TrafficPace pace = new TrafficPace(options.runMs() == 0 && !options.timed() ? START_SLOWDOWN : 1);
+            TrafficPace pace = new TrafficPace(options.runMs() == 0 && !options.timed() ? WAIT_SLOWDOWN : 1);
             Stage stage = new Stage(ground.cluster(), Observations.of(judge, patience, this::nowUs), pace);
             Admin admin = new Admin(ground.cluster());
             admin.encrypt(true);
@@ -93,20 +93,22 @@ public final class ChaosRun {
         boolean once = options.runMs() == 0;
         Faults faults = new Faults(ground, admin, stage, random.split(), once ? 0 : LONGEST_FAULT_MS);
         Faults companions = new Faults(ground, admin, stage, random.split(), 0);
+        Deque<ChaosFault> next = new ArrayDeque<>(once ? ground.possible() : shuffled(ground.possible()));
         Trial.Striker striker = fault -> {
-            String target = faults.strike(fault);
+            String target = once && next.isEmpty() ? faults.strikeLast(fault) : faults.strike(fault);
+            stage.pace().easeSoon();
             admin.awaitReady();
             return target;
         };
         Trial trial = new Trial(stage.watch(), striker, workload.producers(), options.timed(), this::nowUs);
         long endNs = startNs + TimeUnit.MILLISECONDS.toNanos(options.runMs());
-        Deque<ChaosFault> next = new ArrayDeque<>(once ? ground.possible() : shuffled(ground.possible()));
         boolean healthy = trial.awaitRecovery(0) && trial.awaitAllTraffic("before the first fault");
         judgeEncryption(stage);
         Thread.sleep(options.timed() ? WARMUP_MS : 0);
         while (healthy && !next.isEmpty() && (once || System.nanoTime() < endNs)) {
             ChaosFault fault = next.remove();
             Incident incident = trial.run(fault, companion(companions, fault));
+            stage.pace().resume();
             incidents.add(incident);
             Judge judge = stage.judge();
             progress.accept(incident + (judge.isClean() ? "" : "; VIOLATIONS " + Findings.counts(judge)));

@@ -91,10 +91,15 @@ final class Faults {
             case CLOCK_JUMP -> clocksJump(List.of(anyNode()));
             case CLOCKS_JUMP -> clocksJump(allBut(anyNode()));
             case DELAY -> delayed(anyNode());
-            case LITTLE_MEMORY -> withLittleMemory(anyNode());
+            case LITTLE_MEMORY -> withLittleMemory(anyNode(), true);
             case DISK_DEAD -> ended(leader("shard-" + random.nextInt(2)), DiskOrder.HANG_FORCE);
             default -> partial.strike(fault);
         };
+    }
+
+    /** As {@link #strike}, but saves a restart: a node with little memory keeps it until the run ends. */
+    String strikeLast(ChaosFault fault) throws IOException, InterruptedException {
+        return fault == ChaosFault.LITTLE_MEMORY ? withLittleMemory(anyNode(), false) : strike(fault);
     }
 
     private int anyNode() {
@@ -108,7 +113,9 @@ final class Faults {
 
     private int lasts(int leastMs) throws InterruptedException {
         int ms = leastMs >= longestMs ? leastMs : random.nextInt(leastMs, longestMs);
+        pace.easeSoon();
         Thread.sleep(ms);
+        pace.resume();
         return ms;
     }
 
@@ -434,7 +441,7 @@ final class Faults {
         return healLater(node) + ", by " + delayMs + " ms";
     }
 
-    private String withLittleMemory(int node) throws IOException, InterruptedException {
+    private String withLittleMemory(int node, boolean undone) throws IOException, InterruptedException {
         int logCount = admin.replicas().size();
         stop(node);
         // A placement adds a third data shard, and its bounds must fit this heap too.
@@ -443,8 +450,10 @@ final class Faults {
                 node,
                 spec -> spec.withFlags(bounds).withJvmFlags(List.of("-Xms" + LITTLE_HEAP, "-Xmx" + LITTLE_HEAP))));
         int ms = lasts(3_000);
-        stop(node);
-        startOne(node);
+        if (undone) {
+            stop(node);
+            startOne(node);
+        }
         return told(node, ms) + ", " + LITTLE_HEAP;
     }
 }

@@ -133,7 +133,12 @@ final class Feeder implements ChaosProducer {
             for (due += perTurn; due >= 1 && !refusedForGood; due--) {
                 publish(publisher, lane);
             }
-            stage.pace().pause(TURN_MS);
+            if (role == Turnout.Role.SMALL_TENANT) {
+                // A recovery waits for every producer, and this one is slow already.
+                Thread.sleep(TURN_MS);
+            } else {
+                stage.pace().pause(TURN_MS);
+            }
         }
         if ((stopping || goingHome) && !awaitOutcomes(publisher)) {
             stage.judge()
