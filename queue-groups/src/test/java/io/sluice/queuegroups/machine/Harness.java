@@ -41,6 +41,9 @@ final class Harness {
     static final long GROUP = 1;
     static final long ORIGIN = new Origin(1, 1, 0).pack();
 
+    /** Gets each harness that a thread creates, before its first entry. {@link ScenarioLogs} records through it. */
+    static final ThreadLocal<Consumer<Harness>> OBSERVER = ThreadLocal.withInitial(() -> created -> {});
+
     record Sent(long origin, Effect effect) {}
 
     final TreeMap<Long, ByteBuffer> log = new TreeMap<>();
@@ -71,6 +74,7 @@ final class Harness {
     private Harness(MachineLimits limits, boolean withGroup) {
         this.limits = limits;
         this.machine = new ShardMachine(limits, source());
+        OBSERVER.get().accept(this);
         if (withGroup) {
             defineGroup();
         }

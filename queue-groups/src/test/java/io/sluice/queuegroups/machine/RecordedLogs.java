@@ -25,6 +25,7 @@ import io.sluice.queuegroups.api.command.StateHashCommand;
 import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -158,10 +160,15 @@ record RecordedLogs(Map<String, String> fields, List<List<Step>> logs) {
     }
 
     private void add(Collection<ByteBuffer> entries, int snapshotEvery) {
-        ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
         List<Step> steps = new ArrayList<>();
+        ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT, pagesOf(List.copyOf(entries)::get));
         entries.forEach(entry -> steps.add(step(machine, entry, snapshotEvery)));
         logs.add(steps);
+    }
+
+    /** @param entries by their position, which is one less than their log index */
+    static IndexPages.Source pagesOf(IntFunction<ByteBuffer> entries) {
+        return TestConsolidator.source(index -> entries.apply((int) index - 1).duplicate());
     }
 
     private Step step(ShardMachine machine, ByteBuffer entry, int snapshotEvery) {

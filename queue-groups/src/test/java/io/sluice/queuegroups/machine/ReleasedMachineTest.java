@@ -9,6 +9,7 @@ import io.sluice.queuegroups.machine.RecordedLogs.Step;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.ShardEntry;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -41,14 +42,16 @@ class ReleasedMachineTest {
                 new Release("machine", 2, "2c84fb2e1325aa79ef878bfd9215a639798fca195c55f4e8629208e93b40dacf"),
                 new Release("machine", 3, "8e961c218a5ff28ab7d2304de44dfee09a6ac0075184f5ee49bf762d513e8e3a"),
                 new Release("machine", 4, "7da19d9949b4fda098afa1d589a29a4ec47f20566259ac27b6aaf106e3553aa4"),
-                new Release("machine", 5, "c2668e470385ee920ce0012d950339341293ccfd2562f4471ec823736056694a"));
+                new Release("machine", 5, "c2668e470385ee920ce0012d950339341293ccfd2562f4471ec823736056694a"),
+                new Release("machine", 6, "b6b692c9ea444cba60556fc6aee994c4d4abe2b45643d983b9a776d3bf1a48e9"));
     }
 
     static List<Release> scenarios() {
         return List.of(
                 new Release("scenarios", 3, "d7d5382d1fe1dabe7631f161a5530e2465d8ee6d9b8cb5dcf887631e66aa19f7"),
                 new Release("scenarios", 4, "579e9b263f6c65ee9a2129ba26fd4e2600424e106c61e841a16591e469fb6fa1"),
-                new Release("scenarios", 5, "b46ff74399274b2a3822fdb89ed19a8042cc0a47c8fc6738f881d4213519fb55"));
+                new Release("scenarios", 5, "b46ff74399274b2a3822fdb89ed19a8042cc0a47c8fc6738f881d4213519fb55"),
+                new Release("scenarios", 6, "0bef82c53425478fb2e98dd761ea486df46d1b4994be4c502b4b4da5b6832058"));
     }
 
     private static Path file(String kind, int format) {
@@ -81,14 +84,18 @@ class ReleasedMachineTest {
     void replaysToTheSameStatesAndEffectsFromTheStartAndFromEachSnapshot(Release release) throws IOException {
         RecordedLogs recorded = release.read();
         for (List<Step> log : recorded.logs()) {
-            replay(recorded, log, new ShardMachine(MachineLimits.DEFAULT));
+            replay(recorded, log, new ShardMachine(MachineLimits.DEFAULT, pagesOf(log)));
             for (Step step : snapshots(log)) {
-                ShardMachine restored = ShardMachine.restore(step.snapshot().duplicate());
+                ShardMachine restored = ShardMachine.restore(step.snapshot().duplicate(), pagesOf(log));
                 restored.verify();
                 assertThat(restored.stateHash()).isEqualTo(step.stateHash());
                 replay(recorded, log, restored);
             }
         }
+    }
+
+    private static IndexPages.Source pagesOf(List<Step> log) {
+        return RecordedLogs.pagesOf(position -> log.get(position).entry());
     }
 
     private static List<Step> snapshots(List<Step> log) {
@@ -122,14 +129,14 @@ class ReleasedMachineTest {
         RecordedLogs recorded = release.read();
         for (List<Step> log : recorded.logs()) {
             for (Step from : snapshots(log)) {
-                ShardMachine machine = ShardMachine.restore(from.snapshot().duplicate());
+                ShardMachine machine = ShardMachine.restore(from.snapshot().duplicate(), pagesOf(log));
                 List<Step> rest = rest(log, machine);
                 if (rest.isEmpty()) {
                     continue;
                 }
                 recorded.apply(machine, withRaise(rest.get(0).entry()));
                 assertThat(machine.machineVersion()).isEqualTo(FormatVersion.NEWEST);
-                ShardMachine restarted = ShardMachine.restore(Harness.join(machine.capture()));
+                ShardMachine restarted = ShardMachine.restore(Harness.join(machine.capture()), pagesOf(log));
                 for (Step step : rest(log, machine)) {
                     assertThat(recorded.apply(restarted, step.entry()))
                             .isEqualTo(recorded.apply(machine, step.entry()));

@@ -6,17 +6,18 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
+import org.junit.platform.commons.support.conversion.ConversionSupport;
 
 /** For {@link RecordedLogs}: the logs that the tests and simulations of single features leave in their harnesses. */
 final class ScenarioLogs {
@@ -24,6 +25,9 @@ final class ScenarioLogs {
 
     /** Leaves out the tests of bounds, whose states are large. */
     private static final int MAX_LOG_BYTES = 60_000;
+
+    /** Leaves out the rows of a table that have quotes, empty values or another delimiter. */
+    private static final String PLAIN_ROW = "[\\w.-]+(, ?[\\w.-]+)*";
 
     /** Add the tests of a new feature here. Parameterized methods run with their listed values. */
     private static final List<Class<?>> TESTS = List.of(
@@ -71,32 +75,38 @@ final class ScenarioLogs {
             KafkaTransactionsTest.class,
             SoftDeletedSubscriptionsTest.class,
             LastUseTest.class,
-            UnroutedMessagesTest.class);
-
-    /** The types of the fields through which a test reaches its harnesses. */
-    private static final List<Class<?>> HOLDERS =
-            List.of(Harness.class, TwoShards.class, RoutedGroup.class, CompactedStream.class, MqttTopic.class);
+            UnroutedMessagesTest.class,
+            ChangedMatchesTest.class,
+            DeduplicatedRetriesTest.class,
+            DeletionIfEmptyTest.class,
+            KeepUnackedTest.class,
+            LeaseGraceTest.class,
+            LostResponsesTest.class,
+            QueueRolesTest.class,
+            RedriveTargetChangeTest.class,
+            StreamStorageTest.class,
+            SubscriptionModesTest.class,
+            TopicQueueTest.class,
+            TransactionTimeoutsTest.class);
 
     private ScenarioLogs() {}
 
     static List<List<ByteBuffer>> all() {
         List<List<ByteBuffer>> logs = new ArrayList<>();
-        for (long seed = 1; seed <= 3; seed++) {
-            logs.addAll(logsOf(new StateSimulation(seed), simulation -> simulation.run(100)));
-        }
-        logs.addAll(logsOf(new TransactionSimulation(1, TransactionSimulation.Fault.NONE), TransactionSimulation::run));
-        logs.addAll(logsOf(new FifoSimulationTest(), simulation -> simulation.eachAnswerIsThatOfTheModel(1)));
+        LongStream.rangeClosed(1, 3).forEach(seed -> logs.addAll(logsOf(() -> new StateSimulation(seed).run(100))));
+        logs.addAll(logsOf(() -> new TransactionSimulation(1, TransactionSimulation.Fault.NONE).run()));
+        logs.addAll(logsOf(() -> new FifoSimulationTest().eachAnswerIsThatOfTheModel(1)));
         for (Class<?> type : TESTS) {
             for (Method test : AnnotationSupport.findAnnotatedMethods(type, Testable.class, ORDER)) {
                 arguments(test)
-                        .map(values -> logsOf(ReflectionSupport.newInstance(type), it -> run(test, it, values)))
+                        .map(values -> logsOf(() -> run(test, ReflectionSupport.newInstance(type), values)))
                         .flatMap(List::stream)
                         .filter(log -> log.size() > 2
                                 && log.stream().mapToInt(ByteBuffer::remaining).sum() < MAX_LOG_BYTES)
                         .forEach(logs::add);
             }
         }
-        return logs;
+        return logs.stream().distinct().toList();
     }
 
     /** The arguments of each run. A method with another source of arguments is not run. */
@@ -121,7 +131,18 @@ final class ScenarioLogs {
                     .filter(constant -> names.isEmpty() || names.contains(((Enum<?>) constant).name()))
                     .forEach(values::add);
         }
-        return values.stream().map(value -> new Object[] {value});
+        CsvSource rows = test.getAnnotation(CsvSource.class);
+        return rows == null
+                ? values.stream().map(value -> new Object[] {value})
+                : Stream.of(rows.value())
+                        .filter(row -> row.matches(PLAIN_ROW))
+                        .map(row -> convert(row.split(", ?", -1), test.getParameterTypes()));
+    }
+
+    private static Object[] convert(String[] words, Class<?>[] types) {
+        return IntStream.range(0, types.length)
+                .mapToObj(i -> ConversionSupport.convert(words[i], types[i], null))
+                .toArray();
     }
 
     private static void run(Method test, Object instance, Object[] arguments) {
@@ -130,19 +151,25 @@ final class ScenarioLogs {
         ReflectionSupport.invokeMethod(test, instance, arguments);
     }
 
-    static <T> List<List<ByteBuffer>> logsOf(T owner, Consumer<T> scenario) {
-        List<List<ByteBuffer>> logs = harnesses(owner).map(ScenarioLogs::watch).toList();
-        scenario.accept(owner);
+    /** Returns a log for each harness that the scenario creates. */
+    static List<List<ByteBuffer>> logsOf(Runnable scenario) {
+        List<List<ByteBuffer>> logs = new ArrayList<>();
+        Harness.OBSERVER.set(created -> logs.add(watch(created)));
+        try {
+            scenario.run();
+        } finally {
+            Harness.OBSERVER.remove();
+        }
         return logs;
     }
 
     /** Scenarios delete the entries that the machine has released. The returned list gets and keeps all of them. */
     private static List<ByteBuffer> watch(Harness h) {
-        List<ByteBuffer> entries = new ArrayList<>(h.log.values());
+        List<ByteBuffer> entries = new ArrayList<>();
         try {
             Field log = Harness.class.getDeclaredField("log");
             log.setAccessible(true);
-            log.set(h, new TreeMap<Long, ByteBuffer>(h.log) {
+            log.set(h, new TreeMap<Long, ByteBuffer>() {
                 private ShardMachine watched = h.machine;
 
                 @Override
@@ -159,18 +186,5 @@ final class ScenarioLogs {
             throw new IllegalStateException(e);
         }
         return entries;
-    }
-
-    private static Stream<Harness> harnesses(Object owner) {
-        if (owner instanceof Harness harness) {
-            return Stream.of(harness);
-        }
-        if (owner instanceof TwoShards two) {
-            return two.shards.stream();
-        }
-        return ReflectionSupport.streamFields(owner.getClass(), field -> HOLDERS.contains(field.getType()), ORDER)
-                .flatMap(field -> harnesses(
-                        ReflectionSupport.tryToReadFieldValue(field, owner).getOrThrow(IllegalStateException::new)))
-                .distinct();
     }
 }

@@ -17,6 +17,7 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.ClientTags;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.AttachConsumerCommand;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
@@ -24,6 +25,7 @@ import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.GrantUnackedCommand;
+import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
@@ -49,13 +51,18 @@ final class UnfinishedWorkLogs {
     static List<List<ByteBuffer>> all() {
         List<List<ByteBuffer>> logs = new ArrayList<>();
         for (Map<String, ?> policy : List.of(Map.of("max-length", 10), Map.of("message-ttl", 6_000))) {
-            logs.addAll(ScenarioLogs.logsOf(new RoutedGroup().raised(), group -> merge(group, policy)));
+            logs.addAll(ScenarioLogs.logsOf(() -> merge(new RoutedGroup().raised(), policy)));
         }
-        logs.addAll(ScenarioLogs.logsOf(new OffsetTransactions(), OffsetTransactions::run));
+        logs.addAll(ScenarioLogs.logsOf(() -> new OffsetTransactions().run()));
         for (Standing standing : Standing.values()) {
-            logs.addAll(ScenarioLogs.logsOf(new Harness(), h -> resumeInOnePartition(h, standing)));
+            logs.addAll(ScenarioLogs.logsOf(() -> resumeInOnePartition(new Harness(), standing)));
         }
-        logs.addAll(ScenarioLogs.logsOf(new Harness(), UnfinishedWorkLogs::returnGrantedMessages));
+        logs.addAll(ScenarioLogs.logsOf(() -> returnGrantedMessages(new Harness())));
+        for (String form : List.of("work", "topic", "stream")) {
+            logs.addAll(ScenarioLogs.logsOf(() -> consolidate(new Harness(), form)));
+        }
+        logs.addAll(ScenarioLogs.logsOf(() -> endBeforeAllWasSent(new Harness())));
+        logs.addAll(ScenarioLogs.logsOf(() -> useUpTheOverdraft(new Harness())));
         return logs;
     }
 
@@ -118,6 +125,58 @@ final class UnfinishedWorkLogs {
         h.tick(1);
         h.apply(new GrantUnackedCommand(TENANT, 0).forShard());
         h.apply(h.subscribe(3, QUEUE, 40));
+    }
+
+    /** One consumer unsubscribes and another is lost, each before its client was sent the last two messages. */
+    private static void endBeforeAllWasSent(Harness h) {
+        fill(h, 4);
+        h.apply(h.subscribe(2, QUEUE, 4));
+        apply(h, 2, new UnsubscribeCommand(false, 0, 3));
+        h.apply(h.subscribe(3, QUEUE, 4));
+        apply(h, 3, new DetachConsumerCommand(5_000, 0, false, false, 0, Standing.WHOLE, 3));
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(2);
+        h.apply(h.subscribe(4, QUEUE, 4));
+        h.tick(60_000);
+    }
+
+    /** The leader flags commands as over the heap limit, first with an overdraft and then without one. */
+    private static void useUpTheOverdraft(Harness h) {
+        fill(h, 2);
+        long sender = 1;
+        for (boolean hasOverdraft : List.of(true, false)) {
+            for (Payload payload : List.of(
+                    new OpenProducerCommand("producer" + sender, "key"),
+                    new SubscribeCommand(QUEUE, 1, 1 << 20),
+                    new ClaimCommand(
+                            "client" + sender, "key", ClaimMode.RESUME, 600_000, 0, 0, ByteBuffer.allocate(0)))) {
+                ShardCommand command =
+                        payload.from(TENANT, GROUP, ORIGIN, ++sender).overLimit();
+                h.apply(hasOverdraft ? command : command.withoutOverdraft());
+            }
+        }
+        h.tick(1_000);
+    }
+
+    /** A backlog is consolidated in two rounds. A consumer then reads through its index pages, entry by entry. */
+    private static void consolidate(Harness h, String form) {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.queueAsLeader(QUEUE, QueueOptions.DEFAULT.with(Map.of("form", form, "defaultSubscription", "all")), 0);
+        Clients clients = new Clients(h);
+        SubscriptionSpec all = form.equals("work") ? SubscriptionSpec.NONE : new SubscriptionSpec("all", "", true);
+        clients.subscribe(QUEUE, 1, all).unsubscribe();
+        for (long id = 1; id <= 24; id++) {
+            h.nowMs += id;
+            clients.send(QUEUE, Harness.plain(id, 1));
+            if (id % 12 == 0) {
+                assertThat(TestConsolidator.of(h).run(4)).as("index pages").isPositive();
+            }
+        }
+        h.restart();
+        Clients.Taker taker = clients.subscribe(QUEUE, 3, all);
+        for (long id = 1; id <= 24; id++) {
+            taker.ack(id);
+        }
+        assertThat(h.machine.ledgers().pages().readCount()).isPositive();
     }
 
     /** Each message has its own key, so no two share a run. */
