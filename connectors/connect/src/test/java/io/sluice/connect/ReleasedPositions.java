@@ -52,6 +52,11 @@ record ReleasedPositions(Path folder) {
                 StandardOpenOption.CREATE_NEW);
     }
 
+    /** An earlier release may lack the scenario's connector. */
+    boolean has(String scenario) {
+        return Files.exists(folder.resolve(scenario + ".json"));
+    }
+
     void restoreDatabase(String scenario, String jdbc) throws IOException, SQLException {
         sql(jdbc, read(scenario).getJsonArray("database").stream().toArray(String[]::new));
     }
