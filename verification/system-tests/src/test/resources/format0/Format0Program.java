@@ -201,7 +201,13 @@ public final class Format0Program implements ClientListener {
     }
 
     private ClientOptions.Builder options(String seed) {
-        return ClientOptions.builder().seeds(seed).tenant(args[2]).key(args[3]).listener(this);
+        // The first attempt also loads the client's classes, which takes seconds on a busy machine.
+        return ClientOptions.builder()
+                .seeds(seed)
+                .tenant(args[2])
+                .key(args[3])
+                .listener(this)
+                .connectTimeoutMs(WAIT_S * 1_000L);
     }
 
     private SluiceClient connect(String seed) {

@@ -100,6 +100,8 @@ class GatewayCertificateIT {
         environment.put("SLUICE_LOG_SHARDS", "1");
         environment.put("SLUICE_GATEWAY_TLS_CERT", files.cert());
         environment.put("SLUICE_GATEWAY_TLS_KEY", files.key());
+        // The JVM's first TLS handshake can take longer than the default on a busy machine.
+        environment.put("SLUICE_GATEWAY_CONNECT_TIMEOUT_MS", "60s");
         List<String> ports = List.of("--tcp-port", "0", "--http-port", "0", "--raft-port", "0");
         return new ConfigLoader().load(null, environment, ports, Resources.ofHeap(512L << 20));
     }
@@ -113,7 +115,9 @@ class GatewayCertificateIT {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
         try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port)) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(60_000);
+            // Unlike getSession, this throws the reason why a handshake fails.
+            socket.startHandshake();
             X509Certificate shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
             return shown.getNotAfter().toInstant();
         }

@@ -48,6 +48,8 @@ class RocketTlsIT {
                 "--rocketmq-port=0",
                 "--rocketmq-tls-port=0",
                 "--gateway-tls-ports=dedicated",
+                // The first TLS handshake of two JVMs can take longer than the default on a busy machine.
+                "--gateway-connect-timeout-ms=60s",
                 "--gateway-tls-cert="
                         + pem(
                                 directory.resolve("cert.pem"),

@@ -27,8 +27,9 @@ class Format0ProgramsIT {
     private static final Path SOURCE = Path.of("src/test/resources/format0/Format0Program.java");
     private static final String SAID = "> ";
 
+    /** A program loads the client's classes between opening its socket and logging in. */
     @RegisterExtension
-    static final EmbeddedNodes sluice = new EmbeddedNodes(1, "--format0-port", "0");
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1, "--format0-port", "0", "--gateway-connect-timeout-ms=60s");
 
     private static final TestNode node = new TestNode(sluice);
 
