@@ -112,6 +112,8 @@ class UnhealthyNodeIT {
         try (Load light = Load.of(cluster, "light")) {
             TestNode.move(cluster.node(0), "flood", "orders", 0);
             TestNode.move(cluster.node(0), "light", "orders", 1);
+            // Apply time counts against a tenant's allowance. On a busy machine, a weight of 1 would make it heavy.
+            cluster.admin(0, "PATCH", "/v1/tenants/light", "{\"weight\": 100}");
             light.consumeOn(light.leader(0)).produceOn(light.leader(0)).passes(100);
             try (SluiceClient client = cluster.connect(cluster.leader(0, "shard-0"), "flood", key)) {
                 Publisher flood = Eventually.answered(() -> client.publisher("orders", PublisherOptions.DEFAULT));
