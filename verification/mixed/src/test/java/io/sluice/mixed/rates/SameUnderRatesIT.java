@@ -1,42 +1,58 @@
 package io.sluice.mixed.rates;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.sluice.mixed.clients.Protocol;
 import io.sluice.mixed.rates.Script.Means;
 import io.sluice.mixed.run.Nodes;
+import io.sluice.testsupport.Sampled;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A seeded script gives the same deliveries, failure counts and dead letters with tight rates as without, only later.
- * It runs side by side in each protocol and in each of our clients.
+ * It runs in each protocol and in each of our clients. Most of its time is waiting, so several run side by side.
  */
 final class SameUnderRatesIT {
+    private static final int GROUP_COUNT = 4;
+
     private final long seed = Long.getLong("sluice.test.seed", 1);
     private final List<ScriptRun> runs = new ArrayList<>();
-    private final List<DynamicTest> tests = new ArrayList<>();
+    private final List<Executable> checks = new ArrayList<>();
+    private final List<List<String>> missingCommands = new ArrayList<>();
 
-    @TestFactory
-    List<DynamicTest> ratesChangeOnlyTheTime(@TempDir Path folder) throws Exception {
+    static Stream<List<String>> groups() {
+        List<String> names = Stream.concat(
+                        Stream.of(Protocol.values()).map(Protocol::name), Stream.of("VERTX", "NODE", "PYTHON"))
+                .toList();
+        return IntStream.range(0, GROUP_COUNT)
+                .mapToObj(group -> names.stream()
+                        .filter(name -> names.indexOf(name) % GROUP_COUNT == group)
+                        .toList());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("groups")
+    @Sampled(oneIn = GROUP_COUNT)
+    void ratesChangeOnlyTheTime(List<String> names, @TempDir Path folder) throws Exception {
         Vertx vertx = Vertx.vertx();
         try (Nodes nodes = new Nodes(1, folder)) {
             try {
-                for (Protocol protocol : Protocol.values()) {
-                    add(nodes, protocol.name(), meansOf(protocol), () -> protocol::connect);
+                for (String name : names) {
+                    addClient(nodes, vertx, name);
                 }
-                add(nodes, "VERTX", Means.ALL, () -> (door, id) -> new VertxWorker(vertx, door));
-                addDriven(nodes, "NODE", DrivenWorkers.NODE);
-                addDriven(nodes, "PYTHON", DrivenWorkers.PYTHON);
                 runs.forEach(ScriptRun::start);
                 runs.forEach(ScriptRun::awaitEnd);
             } finally {
@@ -49,7 +65,20 @@ final class SameUnderRatesIT {
         } finally {
             vertx.close().await();
         }
-        return tests;
+        assertAll("-Dsluice.test.seed=" + seed, checks);
+        assumeTrue(missingCommands.isEmpty(), "not tested: this machine cannot run " + missingCommands);
+    }
+
+    private void addClient(Nodes nodes, Vertx vertx, String name) throws Exception {
+        switch (name) {
+            case "VERTX" -> add(nodes, name, Means.ALL, () -> (door, id) -> new VertxWorker(vertx, door));
+            case "NODE" -> addDriven(nodes, name, DrivenWorkers.NODE);
+            case "PYTHON" -> addDriven(nodes, name, DrivenWorkers.PYTHON);
+            default -> {
+                Protocol protocol = Protocol.valueOf(name);
+                add(nodes, name, meansOf(protocol), () -> protocol::connect);
+            }
+        }
     }
 
     private static Means meansOf(Protocol protocol) {
@@ -66,7 +95,7 @@ final class SameUnderRatesIT {
         if (DrivenWorkers.runs(command)) {
             add(nodes, name, Means.ALL, () -> new DrivenWorkers(command));
         } else {
-            tests.add(dynamicTest(name, () -> assumeTrue(false, "not tested: this machine cannot run " + command)));
+            missingCommands.add(command);
         }
     }
 
@@ -77,11 +106,11 @@ final class SameUnderRatesIT {
         runs.addAll(List.of(free, throttled));
         free.prepare(false);
         throttled.prepare(true);
-        tests.add(dynamicTest(name + " (-Dsluice.test.seed=" + seed + ")", () -> {
+        checks.add(() -> {
             // The script is the judge of the first run, so that both cannot be wrong alike.
             assertThat(free.history).as(name).containsExactlyInAnyOrderElementsOf(free.script.history());
             assertThat(throttled.history).as(name + " with rates").containsExactlyInAnyOrderElementsOf(free.history);
             assertThat(throttled.seconds()).as(name + ": the rates apply").isGreaterThan(3L * Script.TIMEOUT_S);
-        }));
+        });
     }
 }
