@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * The one known way in which the replicas of a {@link Simulation} diverge. Before {@link
- * FormatFeature#SHARED_RELOCATION}, a relocation splits the unsettled runs of a topic where its shares end. Snapshots do
- * not have these boundaries, so a restored replica may split the runs elsewhere. That cannot be repaired, because the
- * logs of those formats must replay as they did.
+ * The one known way in which the replicas of a {@link Simulation} diverge. Before
+ * {@link FormatFeature#SHARED_RELOCATION}, a relocation splits the unsettled runs of a topic where its shares end.
+ * Snapshots do not have these boundaries, so a restored replica may split the runs elsewhere. That cannot be repaired,
+ * because the logs of those formats must replay as they did.
  *
  * <p>A replica may therefore differ from the leader only after such a relocation, and only if it had the leader's state
- * but other shares before. It must still have each message at the leader's location. It then continues from the leader's
- * snapshot, so that every later difference counts.
+ * but other shares before. It must still have each message at the leader's location. It then continues from the
+ * leader's snapshot, so that every later difference counts.
  */
 final class UnsavedShares {
     private final Map<ByteBuffer, Relocated> byEntry = new IdentityHashMap<>();
@@ -72,7 +72,7 @@ final class UnsavedShares {
         byEntry.put(entry, new Relocated(topicIds, before, View.of(leader, topicIds), leader.capture()));
     }
 
-    /** Lets a replica apply an entry of the leader. Returns that replica, or its replacement if it diverged as known. */
+    /** Lets a replica apply an entry. Returns that replica, or its replacement if it diverged as known. */
     ShardMachine onReplica(ShardMachine replica, ByteBuffer entry, IndexPages.Source source, Runnable apply) {
         Relocated leader = byEntry.get(entry);
         if (leader == null) {
