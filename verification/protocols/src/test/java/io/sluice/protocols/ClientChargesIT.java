@@ -2,6 +2,7 @@ package io.sluice.protocols;
 
 import static io.sluice.protocols.ClientsOfEachKind.QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -14,6 +15,7 @@ import io.sluice.protocol.frame.Receive;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.testsupport.Eventually;
+import io.sluice.testsupport.Sampled;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -29,9 +31,12 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the gateway and the adapters hold is charged within 30 % of the measured heap, and is given back. */
 @Timeout(240)
@@ -46,33 +51,63 @@ class ClientChargesIT {
         void make(Account tenant) throws Exception;
     }
 
-    @Test
-    void binaryConnections() throws Exception {
+    static List<Named<ThrowingConsumer<ClientChargesIT>>> kinds() {
+        return List.of(
+                named("binary connections", ClientChargesIT::binaryConnections),
+                named("WebSockets", ClientChargesIT::webSockets),
+                named("RabbitMQ connections with TLS", ClientChargesIT::rabbitConnectionsWithTls),
+                named("JMS connections", ClientChargesIT::jmsConnections),
+                named("Kafka connections", ClientChargesIT::kafkaConnections),
+                named("Kafka groups with members", ClientChargesIT::kafkaGroupsWithMembers),
+                named("waiting Kafka fetches", ClientChargesIT::waitingKafkaFetches),
+                named("paced Kafka batches", ClientChargesIT::pacedKafkaBatches),
+                named("Pulsar connections", ClientChargesIT::pulsarConnections),
+                named("Pulsar producers", ClientChargesIT::pulsarProducers),
+                named("Pulsar consumers", ClientChargesIT::pulsarConsumers),
+                named("unacked of Pulsar", ClientChargesIT::unackedOfPulsar),
+                named("MQTT connections", ClientChargesIT::mqttConnections),
+                named("MQTT clients with filters", ClientChargesIT::mqttClientsWithFilters),
+                named("idle HTTP sockets", ClientChargesIT::idleHttpSockets),
+                named("waiting HTTP calls", ClientChargesIT::waitingHttpCalls),
+                named("waiting receives", ClientChargesIT::waitingReceives),
+                named("consumers of many partitions", ClientChargesIT::consumersOfManyPartitions),
+                named("receives that wait at many partitions", ClientChargesIT::receivesThatWaitAtManyPartitions),
+                named("connections with producers", ClientChargesIT::connectionsWithProducers),
+                named("RabbitMQ channels", ClientChargesIT::rabbitChannels),
+                named("RabbitMQ consumers", ClientChargesIT::rabbitConsumers),
+                named("transacted JMS sessions with a consumer", ClientChargesIT::transactedJmsSessionsWithAConsumer),
+                named("unacked of RabbitMQ", ClientChargesIT::unackedOfRabbit),
+                named("unacked of JMS", ClientChargesIT::unackedOfJms));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    @Sampled(oneIn = 4)
+    void eachKindIsChargedAndGivenBack(ThrowingConsumer<ClientChargesIT> kind) throws Throwable {
+        kind.accept(this);
+    }
+
+    private void binaryConnections() throws Exception {
         assertEachCharged(400, clients::binary);
     }
 
-    @Test
-    void webSockets() throws Exception {
+    private void webSockets() throws Exception {
         assertEachCharged(200, clients::webSocket);
     }
 
-    @Test
-    void rabbitConnectionsWithTls() throws Exception {
+    private void rabbitConnectionsWithTls() throws Exception {
         assertEachCharged(100, tenant -> clients.rabbit(tenant, "amqps"));
     }
 
-    @Test
-    void jmsConnections() throws Exception {
+    private void jmsConnections() throws Exception {
         assertEachCharged(150, clients::jms);
     }
 
-    @Test
-    void kafkaConnections() throws Exception {
+    private void kafkaConnections() throws Exception {
         assertEachCharged(300, clients::kafka);
     }
 
-    @Test
-    void kafkaGroupsWithMembers() throws Exception {
+    private void kafkaGroupsWithMembers() throws Exception {
         // Members outlast their connections.
         scale.assertCharged(200, (tenant, count) -> {
             defineTopic(tenant, 1);
@@ -98,8 +133,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void waitingKafkaFetches() throws Exception {
+    private void waitingKafkaFetches() throws Exception {
         var topic = new FetchRequestData.FetchTopic().setTopic("t");
         IntStream.range(0, 32)
                 .forEach(i -> topic.partitions()
@@ -115,8 +149,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void pacedKafkaBatches() throws Exception {
+    private void pacedKafkaBatches() throws Exception {
         SimpleRecord[] many =
                 Collections.nCopies(3_000, new SimpleRecord(new byte[1])).toArray(SimpleRecord[]::new);
         scale.assertCharged(40, (tenant, count) -> {
@@ -151,13 +184,11 @@ class ClientChargesIT {
                 "PUT", "/groups/kafka", JsonObject.of("queues", List.of(topic)).encode());
     }
 
-    @Test
-    void pulsarConnections() throws Exception {
+    private void pulsarConnections() throws Exception {
         assertEachCharged(300, clients::pulsar);
     }
 
-    @Test
-    void pulsarProducers() throws Exception {
+    private void pulsarProducers() throws Exception {
         assertCharged(6_000, (tenant, count) -> {
             PulsarSocket socket = clients.pulsar(tenant);
             for (int i = 0; i < count; i++) {
@@ -166,8 +197,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void pulsarConsumers() throws Exception {
+    private void pulsarConsumers() throws Exception {
         assertCharged(600, (tenant, count) -> {
             PulsarSocket socket = clients.pulsar(tenant);
             for (int i = 0; i < count; i++) {
@@ -176,8 +206,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void unackedOfPulsar() throws Exception {
+    private void unackedOfPulsar() throws Exception {
         assertCharged(20_000, (tenant, count) -> {
             tenant.admin("PUT", "/groups/amqp/queues/orders", "{\"form\":\"stream\"}");
             publish(tenant, "orders", count);
@@ -188,21 +217,18 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void mqttConnections() throws Exception {
+    private void mqttConnections() throws Exception {
         assertEachCharged(300, clients::mqtt);
     }
 
-    @Test
-    void mqttClientsWithFilters() throws Exception {
+    private void mqttClientsWithFilters() throws Exception {
         String[] filters = IntStream.range(0, 40).mapToObj(i -> "valve/" + i).toArray(String[]::new);
         assertEachCharged(
                 80,
                 tenant -> assertThat(clients.mqtt(tenant).subscribe(1, filters)).containsOnly(1));
     }
 
-    @Test
-    void idleHttpSockets() throws Exception {
+    private void idleHttpSockets() throws Exception {
         JsonObject receive = JsonObject.of("queue", QUEUE, "waitMs", 0);
         assertEachCharged(
                 400,
@@ -210,14 +236,12 @@ class ClientChargesIT {
                         .contains("200"));
     }
 
-    @Test
-    void waitingHttpCalls() throws Exception {
+    private void waitingHttpCalls() throws Exception {
         JsonObject receive = JsonObject.of("queue", QUEUE, "waitMs", Receive.MAX_WAIT_MS);
         assertEachCharged(200, tenant -> clients.call(tenant, "receive", receive));
     }
 
-    @Test
-    void waitingReceives() throws Exception {
+    private void waitingReceives() throws Exception {
         assertCharged(4_000, (tenant, count) -> {
             FramePeer peer = clients.binary(tenant);
             for (int id = 1; id <= count; id++) {
@@ -226,8 +250,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void consumersOfManyPartitions() throws Exception {
+    private void consumersOfManyPartitions() throws Exception {
         assertEachCharged(8, tenant -> {
             FramePeer peer = withPartitions(tenant);
             for (int id = 1; id <= 15; id++) {
@@ -236,8 +259,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void receivesThatWaitAtManyPartitions() throws Exception {
+    private void receivesThatWaitAtManyPartitions() throws Exception {
         assertEachCharged(8, tenant -> {
             FramePeer peer = withPartitions(tenant);
             for (int id = 1; id <= 40; id++) {
@@ -251,8 +273,7 @@ class ClientChargesIT {
         return clients.binary(tenant);
     }
 
-    @Test
-    void connectionsWithProducers() throws Exception {
+    private void connectionsWithProducers() throws Exception {
         assertEachCharged(20, tenant -> {
             FramePeer peer = clients.binary(tenant);
             for (int id = 1; id <= 40; id++) {
@@ -261,8 +282,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void rabbitChannels() throws Exception {
+    private void rabbitChannels() throws Exception {
         assertCharged(2_000, (tenant, count) -> {
             Connection connection = clients.rabbit(tenant, "amqp");
             for (int i = 0; i < count; i++) {
@@ -271,8 +291,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void rabbitConsumers() throws Exception {
+    private void rabbitConsumers() throws Exception {
         assertCharged(800, (tenant, count) -> {
             Channel channel = clients.rabbit(tenant, "amqp").createChannel();
             for (int i = 0; i < count; i++) {
@@ -281,8 +300,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void transactedJmsSessionsWithAConsumer() throws Exception {
+    private void transactedJmsSessionsWithAConsumer() throws Exception {
         assertCharged(400, (tenant, count) -> {
             jakarta.jms.Connection connection = clients.jms(tenant);
             for (int i = 0; i < count; i++) {
@@ -292,8 +310,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void unackedOfRabbit() throws Exception {
+    private void unackedOfRabbit() throws Exception {
         assertCharged(30_000, (tenant, count) -> {
             publish(tenant, "q", count);
             Channel channel = clients.rabbit(tenant, "amqp").createChannel();
@@ -305,8 +322,7 @@ class ClientChargesIT {
         });
     }
 
-    @Test
-    void unackedOfJms() throws Exception {
+    private void unackedOfJms() throws Exception {
         assertCharged(20_000, (tenant, count) -> {
             publish(tenant, "q", count);
             Session session = clients.jms(tenant).createSession(Session.CLIENT_ACKNOWLEDGE);

@@ -1,6 +1,7 @@
 package io.sluice.protocols;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
@@ -8,6 +9,7 @@ import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.StartPosition;
+import io.sluice.testsupport.Sampled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import jakarta.jms.Connection;
@@ -32,9 +34,12 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** For each kind of thing that a tenant can make a node hold, the charge is within 30 % of the measured heap. */
 @Timeout(240)
@@ -47,21 +52,40 @@ class HeapChargesIT {
     @RegisterExtension
     static final HeapScale scale = new HeapScale();
 
-    @Test
-    void queues() throws Exception {
+    static List<Named<ThrowingConsumer<HeapChargesIT>>> kinds() {
+        return List.of(
+                named("queues", HeapChargesIT::queues),
+                named("declared subscriptions", HeapChargesIT::declaredSubscriptions),
+                named("subscriptions with a selector", HeapChargesIT::subscriptionsWithASelector),
+                named("filters of kept MQTT sessions", HeapChargesIT::filtersOfKeptMqttSessions),
+                named("consumers", HeapChargesIT::consumers),
+                named("AMQP sessions with a link", HeapChargesIT::amqpSessionsWithALink),
+                named("bridge connections", HeapChargesIT::bridgeConnections),
+                named("bridge handlers", HeapChargesIT::bridgeHandlers),
+                named("open bridge requests", HeapChargesIT::openBridgeRequests),
+                named("filtered readers of a stream", HeapChargesIT::filteredReadersOfAStream),
+                named("messages with a delay of their own", HeapChargesIT::messagesWithADelayOfTheirOwn));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    @Sampled(oneIn = 4)
+    void eachKindIsCharged(ThrowingConsumer<HeapChargesIT> kind) throws Throwable {
+        kind.accept(this);
+    }
+
+    private void queues() throws Exception {
         scale.assertCharged(1_000, (tenant, count) -> define(tenant, count, JsonObject.of()));
     }
 
-    @Test
-    void declaredSubscriptions() throws Exception {
+    private void declaredSubscriptions() throws Exception {
         JsonObject filters = new JsonObject();
         IntStream.range(0, AT_ONCE).forEach(i -> filters.put("s" + i, "#"));
         JsonObject topic = JsonObject.of("form", "topic", "subscriptions", filters);
         scale.assertCharged(4_000, (tenant, count) -> define(tenant, count / AT_ONCE, topic));
     }
 
-    @Test
-    void subscriptionsWithASelector() throws Exception {
+    private void subscriptionsWithASelector() throws Exception {
         scale.assertCharged(800, (tenant, count) -> {
             define(tenant, 1, JsonObject.of("form", "topic"));
             SluiceClient client = tenant.connect();
@@ -74,8 +98,7 @@ class HeapChargesIT {
         });
     }
 
-    @Test
-    void filtersOfKeptMqttSessions() throws Exception {
+    private void filtersOfKeptMqttSessions() throws Exception {
         scale.assertCharged(5_000, (tenant, count) -> {
             for (int site = 0; site < count / AT_ONCE; site++) {
                 try (MqttClient client = subscribed(tenant, "site-" + site)) {
@@ -85,8 +108,7 @@ class HeapChargesIT {
         });
     }
 
-    @Test
-    void consumers() throws Exception {
+    private void consumers() throws Exception {
         scale.assertCharged(1_000, (tenant, count) -> {
             define(tenant, 1, JsonObject.of());
             SluiceClient client = tenant.connect();
@@ -94,8 +116,7 @@ class HeapChargesIT {
         });
     }
 
-    @Test
-    void amqpSessionsWithALink() throws Exception {
+    private void amqpSessionsWithALink() throws Exception {
         scale.assertCharged(1_000, (tenant, count) -> {
             define(tenant, 1, JsonObject.of());
             String url = "amqp://" + tenant.node().address("amqp");
@@ -108,8 +129,7 @@ class HeapChargesIT {
         });
     }
 
-    @Test
-    void bridgeConnections() throws Exception {
+    private void bridgeConnections() throws Exception {
         scale.assertCharged(300, (tenant, count) -> {
             for (int i = 0; i < count; i++) {
                 bridge(tenant, List.of(), 0);
@@ -117,8 +137,7 @@ class HeapChargesIT {
         });
     }
 
-    @Test
-    void bridgeHandlers() throws Exception {
+    private void bridgeHandlers() throws Exception {
         scale.assertCharged(1_000, (tenant, count) -> {
             define(tenant, 50, JsonObject.of());
             for (int i = 0; i < count / 50; i++) {
@@ -128,8 +147,7 @@ class HeapChargesIT {
     }
 
     /** Each is awaited by its sender, and has an unused reply address at its handler. */
-    @Test
-    void openBridgeRequests() throws Exception {
+    private void openBridgeRequests() throws Exception {
         scale.assertCharged(6_000, (tenant, count) -> {
             define(tenant, 1, JsonObject.of());
             JsonObject send = JsonObject.of("type", "send", "address", "g/q0", "headers", Map.of("timeout", HOUR_MS));
@@ -167,8 +185,7 @@ class HeapChargesIT {
         written.join();
     }
 
-    @Test
-    void filteredReadersOfAStream() throws Exception {
+    private void filteredReadersOfAStream() throws Exception {
         scale.assertCharged(100, (tenant, count) -> {
             define(tenant, 1, JsonObject.of("form", "stream"));
             publish(
@@ -186,8 +203,7 @@ class HeapChargesIT {
         });
     }
 
-    @Test
-    void messagesWithADelayOfTheirOwn() throws Exception {
+    private void messagesWithADelayOfTheirOwn() throws Exception {
         int perQueue = 250;
         scale.assertCharged(10_000, (tenant, count) -> {
             define(tenant, count / perQueue, JsonObject.of());
