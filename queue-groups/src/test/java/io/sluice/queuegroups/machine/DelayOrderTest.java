@@ -47,7 +47,7 @@ final class DelayOrderTest {
         void publish(long... delaysMs) {
             List<Spec> batch = new ArrayList<>();
             for (long delayMs : delaysMs) {
-                long id = dueMs.size() + 1;
+                long id = dueMs.size() + 1L;
                 dueMs.put(id, h.nowMs + (delayMs == 0 ? QUEUE_DELAY_MS : delayMs));
                 batch.add(new Spec(id, "", 0, delayMs, 8));
             }

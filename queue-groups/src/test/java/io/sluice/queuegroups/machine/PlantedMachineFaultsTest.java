@@ -32,7 +32,7 @@ class PlantedMachineFaultsTest {
         simulate(MachineSimulationTest.class, 1);
     }
 
-    static Stream<Arguments> faults() {
+    static Stream<Arguments> faultsOfQueuesAndTransactions() {
         return Stream.of(
                 arguments(
                         "a floor that is one too high",
@@ -75,7 +75,11 @@ class PlantedMachineFaultsTest {
                         MachineSimulationTest.class,
                         "group/AtomicPublishes",
                         "acks.firstStale()",
-                        "0"),
+                        "0"));
+    }
+
+    static Stream<Arguments> faultsOfSnapshotsAndScheduling() {
+        return Stream.of(
                 arguments(
                         "a pause that a snapshot forgets",
                         MachineSimulationTest.class,
@@ -122,7 +126,7 @@ class PlantedMachineFaultsTest {
 
     @Sampled(oneIn = 4)
     @ParameterizedTest(name = "{0}")
-    @MethodSource("faults")
+    @MethodSource({"faultsOfQueuesAndTransactions", "faultsOfSnapshotsAndScheduling"})
     void finds(String fault, Class<?> simulation, String type, String right, String wrong) throws Exception {
         Path source = SOURCES.resolve(type + ".java");
         String text = Files.readString(source);
