@@ -127,6 +127,8 @@
           <systemPropertyVariables>
             <!-- A wait may span the restart of a database and of a connector. -->
             <sluice.test.waitSeconds>180</sluice.test.waitSeconds>
+            <sluice.node.classpath>${test.node.classpath}</sluice.node.classpath>
+            <sluice.node.archive>${test.node.archive}</sluice.node.archive>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -145,6 +147,7 @@
                     <include>io.sluice:sluice-local</include>
                     <include>io.sluice:sluice-testkit:*:*:test</include>
                     <include>io.sluice:sluice-cli:*:*:test</include>
+                    <include>io.sluice:sluice-nodes:*:pom:test</include>
                   </includes>
                 </bannedDependencies>
               </rules>
@@ -154,4 +157,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The launcher's build runs no tests, and must not replace the jars of their nodes. -->
+      <id>nodes-of-tests</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.sluice</groupId>
+          <artifactId>sluice-nodes</artifactId>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.client.Checkpoint;
 import io.sluice.client.ConsumerOptions;
+import io.sluice.local.LocalCluster;
 import io.sluice.protocol.Message;
 import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
@@ -29,15 +30,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Change data capture from a real PostgreSQL. Each test has its own database. */
 @Timeout(600)
+@ExtendWith(SluiceExtension.class)
 final class CaptureIT {
-    @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(1);
-
     private static final String ITEMS =
             "CREATE TABLE items (id INT PRIMARY KEY, v TEXT); ALTER TABLE items REPLICA IDENTITY FULL";
     private static final String ALL = "tables: ['*'], queue: g/rows";
@@ -508,11 +507,10 @@ final class CaptureIT {
     }
 
     @Test
-    void checkTriesThePermissionsAndQuotasOfTheTenant() throws Exception {
+    void checkTriesThePermissionsAndQuotasOfTheTenant(LocalCluster cluster) throws Exception {
         sql(jdbc, ITEMS, "INSERT INTO items VALUES (1, repeat('x', 5000))");
         String tenant = "/v1/tenants/" + rig.tenant().name();
-        String key = new JsonObject(sluice.cluster()
-                        .node(0)
+        String key = new JsonObject(cluster.node(0)
                         .admin(
                                 "POST",
                                 tenant + "/keys",
@@ -525,8 +523,7 @@ final class CaptureIT {
                         .get("capture"))
                 .contains("may not publish to g/rows");
         for (String quota : List.of("messageBytes", "storageBytes", "connections")) {
-            sluice.cluster()
-                    .node(0)
+            cluster.node(0)
                     .admin(
                             "PUT",
                             tenant,

@@ -2,6 +2,7 @@ package io.sluice.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.local.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +16,9 @@ record ConnectProcess(Process process, Path log) implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
+                "-XX:+ExitOnOutOfMemoryError"));
+        command.addAll(JvmOptions.BRIEF);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(List.of(arguments));
         Path log = Files.createTempFile(folder, "connect", ".log");
         ProcessBuilder builder = new ProcessBuilder(command)
