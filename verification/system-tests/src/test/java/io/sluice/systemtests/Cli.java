@@ -11,14 +11,16 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** The command line for people, as a shell runs it for one tenant. */
 final class Cli {
     private static final int WAIT_S = 90;
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|[^\\s']+)+");
 
     private final Map<String, String> environment = new HashMap<>();
     private final Path errors;
@@ -59,15 +61,22 @@ final class Cli {
      * Runs one command in this JVM, which saves seconds. Not for {@code context}, nor for commands that read standard
      * input or print messages.
      *
-     * @param words quoted as for a shell
+     * @param words as for {@link #words}
      */
     Ended call(String words) throws Exception {
-        String[] split = run("printf '%s\\0' " + words).out().split("\0", -1);
-        String[] arguments = Arrays.copyOf(split, split.length - 1);
+        String[] arguments = words(words).toArray(String[]::new);
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = Main.execute(environment, new PrintWriter(out), new PrintWriter(err), arguments);
         return new Ended(exitCode, out.toString(), err.toString());
+    }
+
+    /** Splits a command at white space, except within single quotes. */
+    static List<String> words(String command) {
+        return WORD.matcher(command)
+                .results()
+                .map(word -> word.group().replace("'", ""))
+                .toList();
     }
 
     /** Applies a definition file with this text, checks the exit code, and returns all output. */

@@ -32,7 +32,6 @@ class IndentedCommandsTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^ {4,}(?:sudo |\\w+=\\S+ )*(?:\\./)?sluice "
             + "(?!(?:bench )?connect(?:ors)?\\b|dist\\b)((?:.*\\\\\n)*.*)");
 
-    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\S)+");
     /** What the node takes out before it reads settings, and the marks for "and so on". */
     private static final String NO_SETTING = "^up|^config print|--config \\S+|--replace|--new-secret|…|\\.{3}";
 
@@ -91,19 +90,19 @@ class IndentedCommandsTest {
     @Test
     void aCommandGoesOnInTheNextLineAndEndsAtAComment() {
         assertThat(commandsIn("Text\n\n    HEAP=1g ./sluice up \\\n        --data 'a b/#'   # why\n    ls\n"))
-                .map(IndentedCommandsTest::words)
+                .map(Cli::words)
                 .containsExactly(List.of("up", "--data", "a b/#"));
     }
 
     /** Chooses the program as the launcher does. */
     private static void parse(String command) throws Exception {
-        List<String> words = words(command);
+        List<String> words = Cli.words(command);
         List<String> rest = words.subList(1, words.size());
         switch (words.get(0)) {
             case "up", "config" -> {
                 // A file that a setting names must exist.
                 String flags = command.replaceAll(NO_SETTING, "").replaceAll("/etc/\\S+", "pom.xml");
-                new ConfigLoader().load(null, Map.of(), words(flags), Resources.ofHeap(2L << 30));
+                new ConfigLoader().load(null, Map.of(), Cli.words(flags), Resources.ofHeap(2L << 30));
             }
             case "restore", "recover" -> RebuildOptions.parse(words.get(0), rest);
             case "migrate" -> assertThat(MigrateCommand.parse(rest)).isNotNull();
@@ -120,12 +119,5 @@ class IndentedCommandsTest {
             PARSERS.put(name, (CommandLine) commandLine.invoke(null, (Object) new String[] {name}));
         }
         return PARSERS.get(name);
-    }
-
-    private static List<String> words(String command) {
-        return WORD.matcher(command)
-                .results()
-                .map(word -> word.group().replace("'", ""))
-                .toList();
     }
 }
