@@ -2,19 +2,21 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.systemtests.ClientScript.Language;
-import io.sluice.testkit.SluiceExtension;
 import io.sluice.testkit.Tenant;
 import java.util.Map;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client for Node.js survives the mistakes of its program. The scripts in {@code clients/node/test} judge. */
 @Timeout(180)
-@ExtendWith(SluiceExtension.class)
 class NodeClientIT {
+    @RegisterExtension
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1);
+
     @ParameterizedTest
     @CsvSource({"arguments, 5", "handlers, 7", "closing, 23", "waiting, 1", "long-job, 2", "held, 0"})
     void theScriptEndsByItself(String name, int queueCount, Tenant tenant) throws Exception {

@@ -151,7 +151,7 @@ class PublishCommandIT {
         assertThat(withoutTimes(copy)).isEqualTo(withoutTimes(Files.readString(dir.resolve("export.json"))));
         assertThat(copy).contains("\"bodyBase64\":\"AP8K\"", "Grüße", "\"a\":\"ä\"", "\"ttlMs\":3600000");
         // Of the tenant that the environment names.
-        Cli.Ended queue = cli.run(Cli.command("queue get orders/copy --json"));
+        Cli.Ended queue = cli.call("queue get orders/copy --json");
         assertThat(queue.json().getInteger("depth")).as(queue.err()).isZero();
     }
 

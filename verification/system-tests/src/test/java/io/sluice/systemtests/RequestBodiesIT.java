@@ -2,9 +2,8 @@ package io.sluice.systemtests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
-import io.sluice.testkit.SluiceExtension;
+import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.testkit.Tenant;
 import io.sluice.testsupport.Eventually;
 import java.io.IOException;
@@ -14,18 +13,20 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** HTTP requests with a tenant's key and the memory that the node has for its clients. */
-@ExtendWith(SluiceExtension.class)
 class RequestBodiesIT {
     private static final int BODY_BYTES = 900_000;
     private static final Pattern RECEIVED =
             Pattern.compile("(?m)^sluice_gateway_memory_bytes\\{part=\"received\"[^}]*} (\\S+)$");
 
+    @RegisterExtension
+    static final EmbeddedNodes sluice = new EmbeddedNodes(1);
+
     @Test
-    void aBodyIsChargedFromItsFirstByteUntilItsClientIsGone(LocalCluster cluster, Tenant shop) throws Exception {
-        LocalNode node = cluster.node(0);
+    void aBodyIsChargedFromItsFirstByteUntilItsClientIsGone(Tenant shop) throws Exception {
+        LocalNode node = sluice.cluster().node(0);
         URI address = URI.create(node.http());
         String basic = Base64.getEncoder().encodeToString((shop.name() + ":" + shop.key()).getBytes(UTF_8));
         try (Socket client = new Socket(address.getHost(), address.getPort())) {

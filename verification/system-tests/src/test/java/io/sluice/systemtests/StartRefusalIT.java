@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.local.JvmOptions;
 import io.sluice.local.LocalNode;
 import io.sluice.local.LocalNodeSpec;
+import io.sluice.local.NodeLauncher;
 import io.sluice.nodes.EmbeddedNodes;
 import java.io.File;
 import java.io.IOException;
@@ -31,7 +32,8 @@ class StartRefusalIT {
 
     @Test
     void refusesADataFolderThatAnotherNodeHolds() throws Exception {
-        assertRefused(running.local().data(), List.of(), "another node runs on the data folder");
+        assertRefused(
+                NodeLauncher.CHILD, spec(running.local().data(), List.of()), "another node runs on the data folder");
         assertThat(running.local().admin("GET", "/v1/tenants", "")).contains("{");
     }
 
@@ -41,7 +43,7 @@ class StartRefusalIT {
 
         assertRefused(
                 dir.resolve("other"),
-                List.of("--tcp-port", taken),
+                List.of("--tcp-port", taken, "--cluster-name", "other"),
                 "gateway.tcpPort " + taken,
                 "in use; end the process that has the port");
     }
@@ -64,6 +66,7 @@ class StartRefusalIT {
         LocalNodeSpec whole = spec(dir.resolve("data"), List.of());
 
         assertRefused(
+                NodeLauncher.CHILD,
                 new LocalNodeSpec(
                         broken + File.pathSeparator + whole.classPath(),
                         whole.heap(),
@@ -74,11 +77,12 @@ class StartRefusalIT {
     }
 
     private static void assertRefused(Path data, List<String> flags, String... messages) {
-        assertRefused(spec(data, flags), messages);
+        assertRefused(EmbeddedNodes.LAUNCHER, spec(data, flags), messages);
     }
 
-    private static void assertRefused(LocalNodeSpec spec, String... messages) {
-        assertThatThrownBy(() -> LocalNode.start(spec, Duration.ofSeconds(90)).kill())
+    private static void assertRefused(NodeLauncher launcher, LocalNodeSpec spec, String... messages) {
+        assertThatThrownBy(() ->
+                        LocalNode.start(spec, Duration.ofSeconds(90), launcher).kill())
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(messages)
                 .hasMessageStartingWith("the node ended before it was ready: ");

@@ -5,28 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
+import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.Message;
-import io.sluice.testkit.SluiceExtension;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups in memory and replies across three nodes, when the leader is killed during a change of storage. */
-@Tag("alone")
 @Timeout(240)
 class TransientClusterIT {
     private static final String GROUPS = "/v1/tenants/acme/groups/";
 
     /** A transfer of the leadership would empty the groups in memory. */
     @RegisterExtension
-    static final SluiceExtension sluice = SluiceExtension.nodes(
+    static final EmbeddedNodes sluice = new EmbeddedNodes(
             3, "--log-shards", "1", "--groups-move-bytes-per-second", "256KB", TestCluster.LEADERS_STAY);
 
     private final TestCluster cluster = new TestCluster(sluice);

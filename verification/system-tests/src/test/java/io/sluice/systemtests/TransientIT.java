@@ -11,10 +11,10 @@ import io.sluice.client.PublisherOptions;
 import io.sluice.client.Receipt;
 import io.sluice.client.ReceivedMessage;
 import io.sluice.client.SluiceClient;
+import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Durability;
 import io.sluice.protocol.Message;
 import io.sluice.systemtests.ClientScript.Language;
-import io.sluice.testkit.SluiceExtension;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -40,9 +40,10 @@ class TransientIT {
     private static final ConsumerOptions ACKING = ConsumerOptions.DEFAULT.withAutoAck(true);
     private static final Message LARGE = Message.of(new byte[32 << 10]);
 
+    /** Groups in memory get about 10 MB in each shard, since this JVM has a heap of 1 GB. */
     @RegisterExtension
-    static final SluiceExtension sluice =
-            SluiceExtension.nodes(1, "--node-event-loops", "2", "--log-shards", "2", "--groups-memory-percent", "8");
+    static final EmbeddedNodes sluice =
+            new EmbeddedNodes(1, "--node-event-loops", "2", "--log-shards", "2", "--groups-memory-percent", "2");
 
     private static final TestNode node = new TestNode(sluice);
 
