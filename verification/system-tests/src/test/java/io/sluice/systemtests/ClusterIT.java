@@ -2,15 +2,12 @@ package io.sluice.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.client.Consumer;
 import io.sluice.client.Publisher;
-import io.sluice.client.PublisherOptions;
 import io.sluice.client.Receiver;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;
 import io.sluice.protocol.Message;
 import io.sluice.testsupport.Eventually;
-import io.sluice.testsupport.Sleep;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,16 +19,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Three nodes as clients see them. */
 @Timeout(240)
 class ClusterIT {
-    private static final int KEYS = 64;
-    private static final int BODY_BYTES = 300;
-
     @RegisterExtension
     static final EmbeddedNodes sluice = new EmbeddedNodes(3);
 
     private static final TestCluster cluster = new TestCluster(sluice);
-
-    private final History history = new History();
-    private volatile boolean stopped;
 
     @Test
     void servesProducersAndConsumersOnAnyNodeWhileAnotherLeads() throws Exception {
@@ -101,35 +92,15 @@ class ClusterIT {
 
     @Test
     void movesClientsToOtherNodesWhenOneIsStoppedInOrder() throws Exception {
-        String key = cluster.onboard(0, "drain", "orders/created");
-        int leader = cluster.leaderOf(0, "drain", "orders");
-        try (SluiceClient producing = cluster.connect(leader, "drain", key);
-                SluiceClient consuming = cluster.connect(TestCluster.after(leader, 1), "drain", key);
-                Consumer consumer = Traffic.consume(history, consuming, "orders/created");
-                Publisher publisher =
-                        producing.publisher("orders", PublisherOptions.DEFAULT.withProducerName("drain"))) {
-            Thread publishing = new Thread(() -> publish(publisher), "publishing");
-            publishing.start();
-            Traffic.awaitDelivered(history, 2_000);
-            assertThat(cluster.local().stop(leader)).isZero();
-            Traffic.awaitDelivered(history, history.deliveredCount() + 2_000);
-            cluster.startNode(leader);
-            stopped = true;
-            publishing.join();
-            assertThat(publisher.awaitOutcomes(60_000)).isTrue();
-            Eventually.holds(history::isSettled, () -> "not everything came: " + history);
-            assertThat(consumer.ended()).isNotDone();
-        }
-        assertThat(history.faults()).as("%s", history).isEqualTo(History.Faults.NONE);
-        assertThat(history.confirmedCount()).as("%s", history).isEqualTo(history.publishedCount());
-    }
+        try (Load load = Load.of(cluster, "drain")) {
+            int leader = load.leader(0);
+            load.consumeOn(TestCluster.after(leader, 1)).produceOn(leader).passes(2_000);
 
-    private void publish(Publisher publisher) {
-        while (!stopped) {
-            Traffic.publish(history, publisher, BODY_BYTES, KEYS, () -> {});
-            if (cluster.isStarting() && history.publishedCount() % 200 == 0) {
-                Sleep.ms(100, "a node that starts needs the CPU");
-            }
+            assertThat(cluster.local().stop(leader)).isZero();
+
+            load.passes(2_000);
+            cluster.startNode(leader);
+            load.finish("leader stopped");
         }
     }
 }

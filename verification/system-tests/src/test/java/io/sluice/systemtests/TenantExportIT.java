@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(400)
 class TenantExportIT {
     private static final String QUEUE = "orders/created";
-    private static final int COUNT = 300;
+
+    /** They make 12 MB, which is more than the buffers of a socket and the cache of the log together. */
+    private static final int COUNT = 120;
 
     @TempDir
     Path dir;
