@@ -65,6 +65,10 @@ class GrowIT {
             addNode();
             cluster.local().kill(DEAD);
             load.passes(500);
+
+            // A node that carries a majority is not removed while another is dead.
+            Eventually.holds(() -> refusal("n1").contains("majority"), () -> "n1 may go");
+            assertThat(view().getJsonArray("changing")).isEmpty();
             cluster.remove(THROUGH, "n3");
             awaitSettled("n3", false);
             assertThat(view().getJsonArray("nodes").encode()).doesNotContain("\"n3\"");
@@ -77,15 +81,6 @@ class GrowIT {
             cluster.startNode(0);
             load.finish("a dead node removed");
         }
-    }
-
-    @Test
-    void aNodeThatCarriesAMajorityIsNotRemovedWhileAnotherIsDead() throws Exception {
-        addNode();
-        cluster.local().kill(DEAD);
-        Eventually.holds(() -> refusal("n1").contains("majority"), () -> "n1 may go");
-        cluster.startNode(DEAD);
-        assertThat(view().getJsonArray("changing")).isEmpty();
     }
 
     private String refusal(String node) {
