@@ -20,7 +20,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A tenant that goes about its business while others misbehave: steady messages, each looked after. */
 final class Neighbour implements AutoCloseable {
-    private static final int PAUSE_MS = 5;
+    private static final int PAUSE_MS = 50;
+
+    /** While a test waits for progress. */
+    private static final int SHORT_PAUSE_MS = 5;
 
     private final History history = new History();
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
@@ -30,6 +33,7 @@ final class Neighbour implements AutoCloseable {
     private final Consumer consumer;
     private final Thread publishing = new Thread(this::publish, "neighbour");
     private volatile boolean stopped;
+    private volatile int goalCount;
 
     /** Onboards the tenant and waits until it is served. */
     Neighbour(TestNode node, String tenant) throws IOException {
@@ -58,7 +62,7 @@ final class Neighbour implements AutoCloseable {
                     history.rejected(number);
                 }
             });
-            Sleep.ms(PAUSE_MS, "the pace of the load");
+            Sleep.ms(number < goalCount ? SHORT_PAUSE_MS : PAUSE_MS, "the pace of the load");
         }
     }
 
@@ -72,6 +76,7 @@ final class Neighbour implements AutoCloseable {
     /** Waits until messages published from now on have come through. */
     void awaitProgress() {
         int goal = history.publishedCount() + 20;
+        goalCount = goal;
         Eventually.holds(() -> history.deliveredCount() > goal, () -> "the neighbour stands still: " + history);
     }
 
