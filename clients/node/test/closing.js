@@ -101,10 +101,11 @@ async function aHandlerThatHasSettledAndAwaitsCloseGoesOn(close) {
   const consumer = await client.consume(queue, async (message) => {
     await sleep(0);
     message.ack();
-    const onTime = globalThis.setTimeout;
-    globalThis.setTimeout = (task, ms) => onTime(task, ms === 30_000 ? 20 : ms);
+    // The default timeout of 30 s seems to have begun that long ago.
+    const now = performance.now;
+    performance.now = () => now.call(performance) - 30_000;
     const closing = close(client, consumer);
-    globalThis.setTimeout = onTime;
+    performance.now = now;
     await closing;
     closed = true;
   });
