@@ -17,6 +17,7 @@ RELEASES='
 3 ab5131977c63a8d62a6bede259a745383d8c28e1
 4 1de27e81004870ae91e30ffb1d66b7488e233359
 5 4899937805d499dfaa3e4e3a3ea039a758419fb8
+6 980bd305c6338389f0a98654c31cb608e4d47b33
 '
 NEWEST=$(awk 'NF { format = $1 } END { print format }' <<<"$RELEASES")
 ROOT=$(cd "$(dirname "$0")/.." && pwd -P)

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -35,7 +36,10 @@ class ClusterCredentialsIT {
     void anUpgradeANewCaANewTokenAndARevocationLoseNoMessage() throws Exception {
         files = NodeCertificates.make(dir.resolve("first"));
         int format = OldRelease.testedFormat();
-        LocalCluster nodes = OldRelease.ofFormat(format).start(TestCluster.SIZE, dir.resolve("data"), files.flags());
+        // At format 5, the grid has no TLS yet.
+        String[] flags = Stream.concat(Stream.of(files.flags()), Stream.of("--cluster-hold-format-version=5"))
+                .toArray(String[]::new);
+        LocalCluster nodes = OldRelease.ofFormat(format).start(TestCluster.SIZE, dir.resolve("data"), flags);
         try (TestCluster started = new TestCluster(nodes);
                 Load running = Load.of(started, "shop")) {
             cluster = started;
@@ -64,6 +68,7 @@ class ClusterCredentialsIT {
                 assertThatThrownBy(() -> revoke("0".repeat(64), "")).hasMessageContaining("format version");
             }
         }
+        cluster.admin(0, "POST", "/v1/version/raise", "");
         ALL.forEach(node -> awaitCertificate(0, node, shown -> shown.getBoolean("gridTls")));
         load.passes(MESSAGES);
         ALL.forEach(node -> awaitGrid(node, 3));

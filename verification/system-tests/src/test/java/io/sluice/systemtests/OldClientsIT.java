@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The Java, Node.js and Python clients of the newest release and of formats 1, 3 and 4, against a node of this build.
+ * The Java, Node.js and Python clients of the newest release and of formats 1, 3, 4 and 5, against a node of this
+ * build.
  */
 @Timeout(180)
 class OldClientsIT {
@@ -151,12 +152,67 @@ class OldClientsIT {
     @Test
     @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[1234]")
     void aJavaProgramUsesTheVertxApiOfFormat5(@TempDir Path dir) throws Exception {
-        Cli shell = new Cli(dir, node, "java-vertx", onboardWithPartitions("java-vertx"));
+        runFormat5Program(dir, "java-vertx", release.clientClassPath(), "");
+    }
 
-        assertThat(runProgram("Format5Program", shell, dir, release.clientClassPath(), ""))
+    @Test
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[1234]")
+    void javaProgramsWorkWithTheClientOfFormat5(@TempDir Path dir) throws Exception {
+        String classPath = dir + File.pathSeparator + libraries(release);
+        runFormat1Program(dir, "java-5-basics", classPath, clientSources(5));
+        runFormat3Program(dir, "java-5-forms", classPath, clientSources(5));
+        runFormat4Program(dir, "java-5-partitions", classPath, clientSources(5));
+        runFormat5Program(dir, "java-5-vertx", classPath, clientSources(5));
+    }
+
+    private static void runFormat5Program(Path dir, String tenant, String jars, String sourcePath) throws Exception {
+        Cli shell = new Cli(dir, node, tenant, onboardWithPartitions(tenant));
+
+        assertThat(runProgram("Format5Program", shell, dir, jars, sourcePath))
                 .containsExactly("billed {\"id\":4711} in delivery 2", "refused NOT_FOUND");
-        node.awaitEmpty("java-vertx", "parts/orders");
-        node.awaitHeld("java-vertx", "bills/open", 1);
+        node.awaitEmpty(tenant, "parts/orders");
+        node.awaitHeld(tenant, "bills/open", 1);
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[12345]")
+    void aJavaProgramUsesTheDeferralsAndModesOfFormat6(@TempDir Path dir) throws Exception {
+        Cli shell = new Cli(dir, node, "java-6", onboardForFormat6("java-6"));
+
+        assertThat(runProgram("Format6Program", shell, dir, release.clientClassPath(), ""))
+                .containsExactly(
+                        "active false",
+                        "active true",
+                        "scheduled 1",
+                        "CANCELLED",
+                        "copied due",
+                        "COMMITTED",
+                        "copied committed",
+                        "copied checked");
+        node.awaitHeld("java-6", "g/work", 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE, clients/node/test", "PYTHON, clients/python/tests"})
+    @DisabledIfSystemProperty(named = "sluice.old.format", matches = "[12345]")
+    void scriptsUseTheDeferralsAndModesOfFormat6(Language language, String folder) throws Exception {
+        language.assumeInstalled();
+        String tenant = "format-6-" + UUID.randomUUID();
+        String key = onboardForFormat6(tenant);
+        Path scripts = release.folder().resolve(folder);
+        String url = "sluice://%s:%s@%s?http=%s"
+                .formatted(tenant, key, node.local().tcp(), node.local().http().replaceFirst(".*:", ""));
+
+        assertThat(runScript(language, scripts.resolve("deferred"), url, tenant, key))
+                .containsExactly("closed");
+        assertThat(runScript(language, scripts.resolve("modes"), tenant, key)).endsWith("closed");
+    }
+
+    private static String onboardForFormat6(String tenant) throws IOException {
+        String key = node.onboard(tenant, new JsonObject(), "g/work");
+        node.define(tenant, "g/split", JsonObject.of("partitions", 4));
+        node.define(tenant, "g/log", JsonObject.of("form", "stream"));
+        return key;
     }
 
     private static String onboardWithPartitions(String tenant) throws IOException {
@@ -171,6 +227,7 @@ class OldClientsIT {
     void scriptsUseTheFeaturesOfFormat3(Language language, String folder) throws Exception {
         language.assumeInstalled();
         checkFormat3Scripts(language, release.folder().resolve(folder));
+        checkFormat3Scripts(language, OldRelease.sources(5).resolve(folder));
         checkFormat3Scripts(language, OldRelease.sources(4).resolve(folder));
     }
 
@@ -210,6 +267,7 @@ class OldClientsIT {
     void scriptsPublishConsumeAndUnderstandRefusals(Language language, String folder) throws Exception {
         language.assumeInstalled();
         checkScripts(language, release.folder().resolve(folder));
+        checkScripts(language, OldRelease.sources(5).resolve(folder));
         checkScripts(language, OldRelease.sources(4).resolve(folder));
         checkScripts(language, OldRelease.sources(3).resolve(folder));
         checkScripts(language, OldRelease.sources(1).resolve(folder));
@@ -233,9 +291,14 @@ class OldClientsIT {
     }
 
     private static List<String> runScript(Language language, Path path, String tenant, String key) throws Exception {
+        return runScript(language, path, node.local().http(), tenant, key);
+    }
+
+    private static List<String> runScript(Language language, Path path, String url, String tenant, String key)
+            throws Exception {
         Map<String, String> settings = Map.of(
                 "SLUICE_URL",
-                node.local().http(),
+                url,
                 "SLUICE_TENANT",
                 tenant,
                 "SLUICE_KEY",

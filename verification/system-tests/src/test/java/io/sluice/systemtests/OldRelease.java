@@ -52,7 +52,16 @@ record OldRelease(Path folder) {
         if (format >= 4) {
             all.addAll(List.of("--kafka-port", "0"));
         }
+        if (format >= 6) {
+            all.addAll(List.of("--rocketmq-port", "0", "--pulsar-port", "0"));
+        }
         return all.toArray(String[]::new);
+    }
+
+    /** Adds the flags that only the writing of {@link Stored} needs. */
+    static String[] writerFlags(int format, String... flags) {
+        List<String> more = format >= 6 ? StoredHistory.WRITER_FLAGS : List.of();
+        return Stream.concat(Stream.of(flags), more.stream()).toArray(String[]::new);
     }
 
     private static String script(String... arguments) throws IOException, InterruptedException {

@@ -36,7 +36,7 @@ class ReleaseArchivesIT {
     private static final int FILLER_BYTES = 60_000;
     private static final int LABEL_CHARS = 30_000;
     private static final int LEASE_MS = 240_000;
-    private static final long MAX_BYTES_PER_NODE = 300_000;
+    private static final long MAX_BYTES_PER_NODE = 500_000;
 
     @TempDir
     Path dir;
@@ -50,14 +50,14 @@ class ReleaseArchivesIT {
         Path archive = archive(name);
         Path data = dir.resolve("data");
         // Relocation would take further snapshots.
-        String[] flags = ReleaseDataIT.flags(format, "--log-relocate-below-percent", "0");
+        String[] flags = flags("--log-relocate-below-percent", "0");
         try (LocalCluster nodes = OldRelease.ofFormat(format).start(nodeCount, data, flags)) {
             LocalNode first = nodes.node(0);
             sluice(first, "encryption " + earlyEncryption);
-            List<Stored> all = Stored.writeTenants(first, format, "early", LEASE_MS);
+            List<Stored> all = Stored.writeTenants(nodes.nodes(), format, "early", LEASE_MS);
             // The killed node has the platform's state in its log, the others in a snapshot.
             if (stoppedCount > 0) {
-                all.add(StoredPlatform.write(first));
+                all.add(StoredPlatform.write(first, format));
             }
             assertThat(snapshots(data)).isEmpty();
             // Encrypted filler would not compress.
@@ -65,9 +65,9 @@ class ReleaseArchivesIT {
             fillUntilEachLogHasASnapshot(nodes, data);
             List<Path> snapshots = snapshots(data);
             sluice(first, "encryption " + lateEncryption);
-            all.addAll(Stored.writeTenants(first, format, "late", LEASE_MS));
+            all.addAll(Stored.writeTenants(nodes.nodes(), format, "late", LEASE_MS));
             if (stoppedCount == 0) {
-                all.add(StoredPlatform.write(first));
+                all.add(StoredPlatform.write(first, format));
             }
             assertThat(new TestCluster(nodes).queue(0, "early", "orders/leased").getLong("unacked"))
                     .as("the leases are still open")
@@ -93,16 +93,16 @@ class ReleaseArchivesIT {
         Path archive = archive("copies");
         Path copies = Files.createDirectory(dir.resolve("copies"));
         OldRelease release = OldRelease.ofFormat(format);
-        try (LocalCluster nodes = release.start(1, dir.resolve("data"), ReleaseDataIT.flags(format))) {
+        try (LocalCluster nodes = release.start(1, dir.resolve("data"), flags())) {
             LocalNode node = nodes.node(0);
             sluice(node, "encryption on");
-            List<Stored> all = Stored.writeTenants(node, format, "acme", LEASE_MS);
+            List<Stored> all = Stored.writeTenants(nodes.nodes(), format, "acme", LEASE_MS);
             // The second backup builds on the first, and holds the record of it.
             run(release, node, "backup backups");
             for (Stored tenant : all.stream().filter(Stored::isExported).toList()) {
                 run(release, node, "tenant export " + tenant.name() + " --file " + tenant.name() + ".sluice");
             }
-            all.add(StoredPlatform.write(node));
+            all.add(StoredPlatform.write(node, format));
             run(release, node, "backup backups");
             run(release, node, "export --definitions > definitions.yaml");
             run(release, node, "export --definitions --json > definitions.json");
@@ -111,6 +111,10 @@ class ReleaseArchivesIT {
             Stored.writeNotes(all, copies);
         }
         pack(copies, archive, 1);
+    }
+
+    private String[] flags(String... more) {
+        return OldRelease.writerFlags(format, ReleaseDataIT.flags(format, more));
     }
 
     /** Runs the release's own command line in the folder of the copies. */
@@ -148,7 +152,14 @@ class ReleaseArchivesIT {
         try (SluiceClient client = new TestCluster(nodes).connect(0, "filler", key)) {
             for (String group : List.of("a", "b")) {
                 try (Publisher publisher = client.publisher(group)) {
-                    for (int bytes = 0; bytes <= ReleaseDataIT.SNAPSHOT_LOG_BYTES; bytes += FILLER_BYTES) {
+                    String log = "shard-"
+                            + Answers.get(node, "/v1/tenants/filler/groups/" + group)
+                                    .getInteger("shard");
+                    // After compressed entries, a snapshot comes up to half the usual distance later.
+                    for (int bytes = 0;
+                            bytes <= ReleaseDataIT.SNAPSHOT_LOG_BYTES * 3 / 2
+                                    && snapshotCount(data, log) < nodes.size();
+                            bytes += FILLER_BYTES) {
                         StoredTenant.publish(
                                 publisher,
                                 "q",
@@ -167,6 +178,13 @@ class ReleaseArchivesIT {
         }
         // The control log and the two general shards.
         Eventually.holds(() -> snapshots(data).size() == 3 * nodes.size(), () -> "a log takes no snapshot");
+    }
+
+    private static long snapshotCount(Path data, String log) {
+        // A walk fails if a node renames a file meanwhile.
+        return Eventually.succeeds(() -> snapshots(data)).stream()
+                .filter(snapshot -> snapshot.getParent().getParent().endsWith(log))
+                .count();
     }
 
     private static List<Path> snapshots(Path data) throws IOException {

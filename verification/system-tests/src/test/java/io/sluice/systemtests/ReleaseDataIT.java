@@ -137,7 +137,7 @@ class ReleaseDataIT {
         Path data = unpack("format-" + format + "-node-stopped.zip", dir);
         try (TestNode node = TestNode.start(
                 data, flags(FormatVersion.NEWEST, "--cluster-hold-format-version", String.valueOf(format)))) {
-            List<Stored> held = Stored.writeTenants(node.local(), format, "held", 1_000);
+            List<Stored> held = Stored.writeTenants(List.of(node.local()), format, "held", 1_000);
             assertThat(UpgradeIT.inForce(node.local())).isEqualTo(format);
             assertThat(data.resolve("node.properties")).content().contains("format=" + format);
 

@@ -41,8 +41,14 @@ interface Stored {
     /** Takes every message that is due, and checks contents and order. An election can make it fail. */
     void checkByTaking(LocalNode node) throws Exception;
 
-    /** Writes tenants with every kind of state that the format has. Their names begin with the given one. */
-    static List<Stored> writeTenants(LocalNode node, int format, String name, int leaseMs) throws Exception {
+    /**
+     * Writes tenants with every kind of state that the format has. Their names begin with the given one.
+     *
+     * @param nodes all nodes of the cluster, with {@link OldRelease#writerFlags}
+     * @param leaseMs also the delay of those scheduled messages that the checks wait for
+     */
+    static List<Stored> writeTenants(List<LocalNode> nodes, int format, String name, int leaseMs) throws Exception {
+        LocalNode node = nodes.get(0);
         List<Stored> all = new ArrayList<>();
         if (format >= 3) {
             all.add(StoredForms.write(node, name + "-forms"));
@@ -56,6 +62,15 @@ interface Stored {
             all.add(StoredTransactions.write(node, name + "-transactions"));
             all.add(StoredDeletedAccess.write(node, name + "-access"));
             all.add(StoredChanges.write(node, name + "-changes"));
+        }
+        if (format >= 6) {
+            all.add(StoredHistory.write(nodes, name + "-history"));
+            all.add(StoredDeferrals.write(node, name + "-deferrals", leaseMs));
+            all.add(StoredSharing.write(node, name + "-sharing"));
+            all.add(StoredSubscriptions.write(node, name + "-subscriptions"));
+            all.add(StoredRocketMq.write(node, name + "-rocketmq", leaseMs));
+            all.add(StoredPulsar.write(node, name + "-pulsar", leaseMs));
+            all.add(StoredKafkaMembers.write(node, name + "-members"));
         }
         all.add(StoredTenant.write(node, name, leaseMs));
         return all;
@@ -89,6 +104,13 @@ interface Stored {
             case "transactions" -> new StoredTransactions(notes);
             case "deleted-access" -> new StoredDeletedAccess(notes);
             case "changes" -> new StoredChanges(notes);
+            case "history" -> new StoredHistory(notes);
+            case "deferrals" -> new StoredDeferrals(notes);
+            case "sharing" -> new StoredSharing(notes);
+            case "subscriptions" -> new StoredSubscriptions(notes);
+            case "rocketmq" -> new StoredRocketMq(notes);
+            case "pulsar" -> new StoredPulsar(notes);
+            case "kafka-members" -> new StoredKafkaMembers(notes);
             default -> new StoredTenant(notes);
         };
     }
@@ -117,6 +139,12 @@ interface Stored {
 
     default void putQueue(LocalNode node, String queue, JsonObject options) {
         TestNode.admin(node, "PUT", TestNode.path(name(), queue), options.encode());
+        TestNode.awaitInForce(node, name());
+    }
+
+    /** A topic that a client has created retains its messages only for some days. */
+    default void retainForever(LocalNode node, String stream) {
+        TestNode.admin(node, "PATCH", TestNode.path(name(), stream), "{\"maxAgeMs\": 0}");
         TestNode.awaitInForce(node, name());
     }
 

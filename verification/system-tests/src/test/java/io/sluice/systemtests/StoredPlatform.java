@@ -18,13 +18,14 @@ import java.util.List;
 
 /**
  * What a cluster keeps beside its tenants since format 3: operators, trusted origins, a dedicated shard, a deleted and
- * a purged tenant, and usage records. Its name and key are those of the deleted tenant.
+ * a purged tenant, and usage records. Format 6 adds a revoked certificate. Its name and key are those of the deleted
+ * tenant.
  */
 record StoredPlatform(JsonObject notes) implements Stored {
     /** For the operator and the deleted tenant. Usage records last longer. */
     private static final Duration KEPT = Duration.ofDays(365);
 
-    static StoredPlatform write(LocalNode node) throws Exception {
+    static StoredPlatform write(LocalNode node, int format) throws Exception {
         JsonObject notes =
                 JsonObject.of("kind", "platform", "name", "deleted", "writtenMs", System.currentTimeMillis());
         notes.put("day", LocalDate.now(ZoneOffset.UTC).toString());
@@ -47,6 +48,10 @@ record StoredPlatform(JsonObject notes) implements Stored {
         for (String path : List.of("/v1/identity", "/v1/purge-receipts", "/v1/operators")) {
             notes.put(path, get(node, path));
         }
+        if (format >= 6) {
+            notes.put("revoked", "ab".repeat(32));
+            sluice(node, "node revoke-certificate " + notes.getString("revoked"));
+        }
         notes.put("shard", get(node, "/v1/tenants/placed/groups/g").getInteger("shard"));
         platform.checkWithoutTaking(node);
         return platform;
@@ -62,6 +67,10 @@ record StoredPlatform(JsonObject notes) implements Stored {
         checkAnswer(node, "/v1/identity");
         assertThat(get(node, "/v1/tenants/placed/placement").getString("role")).isEqualTo("dedicated");
         assertThat(get(node, "/v1/tenants/placed/groups/g").getInteger("shard")).isEqualTo(notes.getInteger("shard"));
+        if (notes.containsKey("revoked")) {
+            assertThat(get(node, "/v1/cluster").getJsonArray("revokedCertificates"))
+                    .containsExactly(notes.getString("revoked"));
+        }
         if (!isWithin(KEPT)) {
             assertThat(get(node, "/v1/purge-receipts").encode()).contains("\"purged\"");
             return;

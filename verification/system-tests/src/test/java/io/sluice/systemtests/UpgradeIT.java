@@ -58,15 +58,15 @@ class UpgradeIT {
         oldFormat = OldRelease.testedFormat();
     }
 
-    private LocalCluster startTheRelease(int nodeCount, Path data) throws Exception {
-        return OldRelease.ofFormat(oldFormat).start(nodeCount, data, OldRelease.flags(oldFormat, FLAGS));
+    private LocalCluster startTheRelease(int nodeCount, Path data, String... flags) throws Exception {
+        return OldRelease.ofFormat(oldFormat).start(nodeCount, data, OldRelease.flags(oldFormat, flags));
     }
 
     /** It begins with the release's archive, so that the snapshots and hashes of both builds cover all its state. */
     @Test
     void aClusterUnderLoadLosesNothingWhileItsNodesAreUpgradedOneByOne() throws Exception {
         Path data = ReleaseDataIT.unpack("format-" + oldFormat + "-cluster.zip", dir);
-        cluster = new TestCluster(startTheRelease(TestCluster.SIZE, data));
+        cluster = new TestCluster(startTheRelease(TestCluster.SIZE, data, FLAGS));
         try (LocalCluster nodes = cluster.local()) {
             String key = cluster.onboard(0, TENANT, "orders/filler");
             cluster.define(0, TENANT, "orders/filler", JsonObject.of("maxMessages", 1, "overflow", "drop-oldest"));
@@ -90,16 +90,16 @@ class UpgradeIT {
     @Test
     void aHeldUpgradeCanBeUndoneUntilTheVersionIsRaised() throws Exception {
         List<String> hold = List.of("--cluster-hold-format-version", String.valueOf(oldFormat));
-        try (LocalCluster nodes = startTheRelease(1, dir.resolve("data"))) {
-            List<Stored> before = Stored.writeTenants(nodes.node(0), oldFormat, "before", 1_000);
+        try (LocalCluster nodes = startTheRelease(1, dir.resolve("data"), OldRelease.writerFlags(oldFormat, FLAGS))) {
+            List<Stored> before = Stored.writeTenants(nodes.nodes(), oldFormat, "before", 1_000);
             assertThat(nodes.stop(0)).isZero();
             nodes.start(0, spec -> OldRelease.present(spec).withFlags(hold));
             if (oldFormat >= 3) {
                 Answers.sluice(nodes.node(0), "encryption on");
             }
-            List<Stored> held = Stored.writeTenants(nodes.node(0), oldFormat, "held", 1_000);
+            List<Stored> held = Stored.writeTenants(nodes.nodes(), oldFormat, "held", 1_000);
             if (oldFormat >= 3) {
-                held.add(StoredPlatform.write(nodes.node(0)));
+                held.add(StoredPlatform.write(nodes.node(0), oldFormat));
             }
             assertThat(inForce(nodes.node(0))).isEqualTo(oldFormat);
             nodes.kill(0);
