@@ -39,7 +39,7 @@ class ClusterCredentialsIT {
         // At format 5, the grid has no TLS yet.
         String[] flags = Stream.concat(Stream.of(files.flags()), Stream.of("--cluster-hold-format-version=5"))
                 .toArray(String[]::new);
-        LocalCluster nodes = OldRelease.ofFormat(format).start(TestCluster.SIZE, dir.resolve("data"), flags);
+        LocalCluster nodes = OldRelease.ofFormat(format).embed(TestCluster.SIZE, dir.resolve("data"), flags);
         try (TestCluster started = new TestCluster(nodes);
                 Load running = Load.of(started, "shop")) {
             cluster = started;

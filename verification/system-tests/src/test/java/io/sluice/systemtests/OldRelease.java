@@ -140,12 +140,21 @@ record OldRelease(Path folder) {
      * cluster's secret: start its nodes with {@link #node}.
      */
     LocalCluster start(int count, Path data, String... flags) throws IOException {
+        return start(NodeLauncher.CHILD, count, data, flags);
+    }
+
+    /** As {@link #start(int, Path, String...)}, but the nodes of this release also run in this JVM. */
+    LocalCluster embed(int count, Path data, String... flags) throws IOException {
+        return start(EmbeddedRelease.launcher(this), count, data, flags);
+    }
+
+    private LocalCluster start(NodeLauncher old, int count, Path data, String... flags) throws IOException {
         LocalNodeSpec node =
                 new LocalNodeSpec(nodeClassPath(), "256m", data, JvmOptions.forNodes(count), List.of(flags));
         return LocalCluster.start(
                 new LocalCluster.Spec(node, count, 0),
                 READY,
-                (spec, log) -> (spec.classPath().equals(node.classPath()) ? NodeLauncher.CHILD : EmbeddedNodes.LAUNCHER)
-                        .launch(spec, log));
+                (spec, log) ->
+                        (spec.classPath().equals(node.classPath()) ? old : EmbeddedNodes.LAUNCHER).launch(spec, log));
     }
 }

@@ -59,7 +59,7 @@ class UpgradeIT {
     }
 
     private LocalCluster startTheRelease(int nodeCount, Path data, String... flags) throws Exception {
-        return OldRelease.ofFormat(oldFormat).start(nodeCount, data, OldRelease.flags(oldFormat, flags));
+        return OldRelease.ofFormat(oldFormat).embed(nodeCount, data, OldRelease.flags(oldFormat, flags));
     }
 
     /** It begins with the release's archive, so that the snapshots and hashes of both builds cover all its state. */
