@@ -7,6 +7,7 @@ import io.sluice.protocol.LocalQueueIds;
 import io.sluice.queuegroups.api.ExportPart;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.Peek;
+import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.context.ShardContext;
@@ -19,6 +20,7 @@ import io.sluice.queuegroups.machine.move.GroupImage;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,11 +32,15 @@ import org.junit.jupiter.api.Test;
 class GroupImportTest {
     private static final long NEW_GROUP = 1L << 40;
 
+    /** The index pages of the log that is being replayed. */
+    private IndexPages.Source pages;
+
     @Test
     void aCopyBehavesAlikeUnderAnyIdsAndItsSourceDoesNotChange() {
         int copies = 0;
         for (List<RecordedLogs.Step> log : RecordedLogs.record(2).logs()) {
-            ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
+            pages = RecordedLogs.pagesOf(position -> log.get(position).entry());
+            ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT, pages);
             for (RecordedLogs.Step step : log) {
                 List<GroupCapture> late = machine.appliedIndex() % 3 == 0 ? capture(machine) : List.of();
                 List<GroupImage> atOnce = late.isEmpty()
@@ -65,11 +71,11 @@ class GroupImportTest {
     }
 
     /** It also checks the invariants of the held group. */
-    private static void assertAHoldKeepsAll(ExportPart.CapturedGroup group, GroupImage image) {
+    private void assertAHoldKeepsAll(ExportPart.CapturedGroup group, GroupImage image) {
         Map<Long, Long> ids = new HashMap<>(Map.of(group.id(), group.id()));
         group.queues().forEach(queue -> ids.put(queue.id(), queue.id()));
-        ForeignImage held =
-                new ForeignImage(group.version(), bytes(image), group.id(), ids, Long.MAX_VALUE, 1L << 50, true);
+        ForeignImage held = new ForeignImage(
+                group.version(), bytes(image), group.id(), ids, Long.MAX_VALUE, 1L << 50, true, this::pageAt);
         assertThat(DetachedGroup.localize(held).expiry()).allMatch(row -> row.held() && row.expiring() == 0);
     }
 
@@ -87,11 +93,15 @@ class GroupImportTest {
         return capture.image();
     }
 
+    private ByteBuffer pageAt(long location) {
+        return pages.message(MessageRange.indexOf(location), MessageRange.ordinalOf(location));
+    }
+
     private static ByteBuffer bytes(GroupImage image) {
         return image.slice(0, Integer.MAX_VALUE);
     }
 
-    private static void compare(ExportPart.CapturedGroup group, GroupImage image) {
+    private void compare(ExportPart.CapturedGroup group, GroupImage image) {
         Map<Long, Long> same = new HashMap<>(Map.of(group.id(), group.id()));
         Map<Long, Long> others = new HashMap<>(Map.of(group.id(), NEW_GROUP));
         for (ExportPart.CapturedQueue queue : group.queues()) {
@@ -106,16 +116,16 @@ class GroupImportTest {
     }
 
     /** Figures and messages of the copy's queues, once redrives and wills have had their time. */
-    private static List<Object> aMinuteLater(ExportPart.CapturedGroup group, GroupImage image, Map<Long, Long> ids) {
+    private List<Object> aMinuteLater(ExportPart.CapturedGroup group, GroupImage image, Map<Long, Long> ids) {
         long groupId = ids.get(group.id());
-        StateReader in = new StateReader(DetachedGroup.localize(
-                        new ForeignImage(group.version(), bytes(image), groupId, ids, Long.MAX_VALUE, 0, false))
+        StateReader in = new StateReader(DetachedGroup.localize(new ForeignImage(
+                        group.version(), bytes(image), groupId, ids, Long.MAX_VALUE, 0, false, this::pageAt))
                 .bytes());
         in.version(group.version());
         ShardContext scope = new ShardContext(MachineLimits.DEFAULT);
         scope.raiseVersion(group.version());
         scope.advanceTo(1, in.i64() + 60_000);
-        GroupMachine copy = GroupCodec.read(in, new Groups(scope).createContext(1, groupId));
+        GroupMachine copy = GroupCodec.read(in, new Groups(scope, pages).createContext(1, groupId));
         copy.tick(new WorkBudget(Integer.MAX_VALUE));
         List<Object> seen = new ArrayList<>(List.of(
                 copy.queues().outboxes().size(), copy.queues().deduplication().idCount()));
