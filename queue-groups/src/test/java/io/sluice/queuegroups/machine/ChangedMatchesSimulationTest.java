@@ -13,7 +13,6 @@ import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.machine.Clients.Taker;
 import io.sluice.queuegroups.machine.Messages.Spec;
 import io.sluice.queuegroups.machine.context.Effects;
-import io.sluice.testsupport.Sampled;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -83,7 +82,6 @@ class ChangedMatchesSimulationTest {
         return Seeds.from(0, 24);
     }
 
-    @Sampled(oneIn = 4)
     @ParameterizedTest
     @MethodSource("seeds")
     void eachSubscriptionGetsItsMessagesOnceAndInOrder(long seed) {

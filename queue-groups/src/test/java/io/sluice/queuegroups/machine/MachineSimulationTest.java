@@ -8,7 +8,6 @@ import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.machine.ModelQueue.Message;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.store.TenantUsage;
-import io.sluice.testsupport.Sampled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,14 +30,12 @@ class MachineSimulationTest {
         return Seeds.from(21, 8);
     }
 
-    @Sampled(oneIn = 4)
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void machineDoesWhatTheModelAllowsForRandomSeeds(long seed) {
         run(seed);
     }
 
-    @Sampled(oneIn = 4)
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("laterSeeds")
     void theSameHoldsWhileTheLeaderConsolidates(long seed) {
