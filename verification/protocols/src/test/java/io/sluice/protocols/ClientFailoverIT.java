@@ -24,24 +24,26 @@ final class ClientFailoverIT {
     List<DynamicTest> rabbitAndEventBusClientsSurviveTheirLeader(Account any) throws Exception {
         return SharedKill.ofLeader(
                 any,
-                new DeferredFailover(),
-                new RabbitScriptsFailover(),
-                new EventBusFailover(),
-                new SpringRabbitFailover());
+                () -> List.of(
+                        new DeferredFailover(),
+                        new RabbitScriptsFailover(),
+                        new EventBusFailover(),
+                        new SpringRabbitFailover()));
     }
 
     @TestFactory
     List<DynamicTest> rocketMqAndMqttClientsAndDeadLettersSurviveTheirLeader(Account any) throws Exception {
-        return SharedKill.ofLeader(any, new RocketMqFailover(), new MqttFailover(), new DeadLetterFailover());
+        return SharedKill.ofLeader(
+                any, () -> List.of(new RocketMqFailover(), new MqttFailover(), new DeadLetterFailover()));
     }
 
     @TestFactory
     List<DynamicTest> pulsarJmsAndKafkaClientsSurviveTheirLeader(Account any) throws Exception {
-        return SharedKill.ofLeader(any, new PulsarFailover(), new JmsFailover(), new KafkaFailover());
+        return SharedKill.ofLeader(any, () -> List.of(new PulsarFailover(), new JmsFailover(), new KafkaFailover()));
     }
 
     @TestFactory
     List<DynamicTest> pulsarClientsSurviveAFollower(Account any) throws Exception {
-        return SharedKill.ofFollower(any, new PulsarFailover());
+        return SharedKill.ofFollower(any, () -> List.of(new PulsarFailover()));
     }
 }

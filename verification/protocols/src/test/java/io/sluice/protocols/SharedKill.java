@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
@@ -27,6 +28,8 @@ public final class SharedKill {
     static final int SHARD = 0;
 
     private static final String FIRST_GROUP = "first";
+    private static final int MAX_ROUNDS = 3;
+    private static final AtomicInteger ROUND_COUNT = new AtomicInteger();
 
     private final Round round;
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
@@ -52,13 +55,28 @@ public final class SharedKill {
     }
 
     /** Runs the scenarios around a kill of their leader, and returns the outcome of each. */
-    static List<DynamicTest> ofLeader(Account any, Scenario... scenarios) throws Exception {
-        return new Round(any, 0).run(scenarios);
+    static List<DynamicTest> ofLeader(Account any, Supplier<List<Scenario>> scenarios) throws Exception {
+        return play(any, 0, scenarios);
     }
 
     /** The same for a node that does not lead their shard. */
-    static List<DynamicTest> ofFollower(Account any, Scenario... scenarios) throws Exception {
-        return new Round(any, 1).run(scenarios);
+    static List<DynamicTest> ofFollower(Account any, Supplier<List<Scenario>> scenarios) throws Exception {
+        return play(any, 1, scenarios);
+    }
+
+    /** A round is repeated if an election during its set-up has changed the victim's role. All its outcomes count. */
+    private static List<DynamicTest> play(Account any, int placesAfterLeader, Supplier<List<Scenario>> scenarios)
+            throws Exception {
+        List<DynamicTest> outcomes = new ArrayList<>();
+        for (int count = 0; count < MAX_ROUNDS; count++) {
+            Round round = new Round(any, placesAfterLeader);
+            outcomes.addAll(round.run(scenarios.get()));
+            if (round.victimLed == (placesAfterLeader == 0)) {
+                return outcomes;
+            }
+            any.restore();
+        }
+        throw new AssertionError("the leader has changed before the kill in each of " + MAX_ROUNDS + " rounds");
     }
 
     /** A new tenant whose groups are created in the shard that loses its leader or follower. */
@@ -115,12 +133,15 @@ public final class SharedKill {
         private final String tenantPrefix;
         private final AtomicInteger tenantCount = new AtomicInteger();
         private final List<Account> accounts = new CopyOnWriteArrayList<>();
+        private final Account inShard;
         private final int victim;
+        private boolean victimLed;
 
         Round(Account any, int placesAfterLeader) {
             cluster = any.cluster();
-            tenantPrefix = any.name() + "-";
-            victim = (newAccount(SHARD).leaderOf(FIRST_GROUP) + placesAfterLeader) % cluster.size();
+            tenantPrefix = any.name() + "-" + ROUND_COUNT.incrementAndGet() + "-";
+            inShard = newAccount(SHARD);
+            victim = (inShard.leaderOf(FIRST_GROUP) + placesAfterLeader) % cluster.size();
         }
 
         /** New tenants get the shards in turn, and further groups follow a tenant's first one. */
@@ -133,7 +154,7 @@ public final class SharedKill {
             });
         }
 
-        List<DynamicTest> run(Scenario... scenarios) throws InterruptedException {
+        List<DynamicTest> run(List<Scenario> scenarios) throws InterruptedException {
             List<SharedKill> all = new ArrayList<>();
             List<SharedKill> awaitingTurn = new ArrayList<>();
             try {
@@ -145,6 +166,8 @@ public final class SharedKill {
                         awaitingTurn.add(each);
                     }
                 }
+                // Only short steps follow. A request after them would delay a kill that must come at an exact moment.
+                victimLed = inShard.leaderOf(FIRST_GROUP) == victim;
                 for (SharedKill each : awaitingTurn) {
                     each.resumed.release();
                     each.stops.take();
