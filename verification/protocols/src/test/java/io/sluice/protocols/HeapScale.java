@@ -82,7 +82,7 @@ final class HeapScale implements BeforeAllCallback, AfterAllCallback {
 
     /** @param count enough for about 3 MB. Another tenant makes a twentieth before, so that classes are loaded. */
     void assertCharged(int count, Kind kind) throws Exception {
-        kind.make(newTenant(), count / WARM_UP_DIVISOR);
+        kind.make(newTenant(), Math.max(1, count / WARM_UP_DIVISOR));
         Account tenant = newTenant();
         long chargedBefore = sum(charges(tenant));
         LiveHeap before = liveHeap();
