@@ -33,19 +33,29 @@ final class ElectionTimeouts {
                     thread.setDaemon(true);
                     return thread;
                 })
-                .scheduleWithFixedDelay(new ElectionTimeouts()::adjust, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(new ElectionTimeouts()::adjustAll, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void adjust() {
+    private void adjustAll() {
         for (Node replica : NodeManager.getInstance().getAllNodes()) {
-            int currentMs = replica.getOptions().getElectionTimeoutMs();
-            int ownMs = ownTimeoutsMs.computeIfAbsent(replica, opened -> currentMs);
-            if (leaderRuns(replica) || followersRun(replica)) {
-                // The timers keep their periods, and compare the silence with this value.
-                replica.getOptions().setElectionTimeoutMs(LONG_TIMEOUT_MS);
-            } else if (currentMs != ownMs) {
-                replica.resetElectionTimeoutMs(ownMs);
+            try {
+                adjust(replica);
+            } catch (RuntimeException e) {
+                // The executor would end this task in silence.
+                System.getLogger(ElectionTimeouts.class.getName())
+                        .log(System.Logger.Level.WARNING, "cannot set the election timeout of " + replica, e);
             }
+        }
+    }
+
+    private void adjust(Node replica) {
+        int currentMs = replica.getOptions().getElectionTimeoutMs();
+        int ownMs = ownTimeoutsMs.computeIfAbsent(replica, opened -> currentMs);
+        if (leaderRuns(replica) || followersRun(replica)) {
+            // The timers keep their periods, and compare the silence with this value.
+            replica.getOptions().setElectionTimeoutMs(LONG_TIMEOUT_MS);
+        } else if (currentMs != ownMs) {
+            replica.resetElectionTimeoutMs(ownMs);
         }
     }
 
