@@ -34,9 +34,14 @@ trap finish EXIT
 copy_files() { tar -C "$ROOT" --null -T - --ignore-failed-read -c | tar -x -C "$WORK/checkout"; }
 files() { git -C "$ROOT" ls-files -z --exclude-standard "$@"; }
 
+# Prints the versions and the configuration of both plugins.
+plugins_of_pom() {
+  sed -En '/<(spotless|palantir|checkstyle).*version>/p; /<artifactId>(spotless-maven|maven-checkstyle)-/,/<\/plugin>/p'
+}
+
 has_same_rules() {
   git diff --quiet "$PASSED" -- build/checkstyle.xml 2>/dev/null \
-    && git diff --quiet -G'[sS]potless|[pP]alantir|[cC]heckstyle' "$PASSED" -- '*pom.xml'
+    && [ "$(git show "$PASSED:pom.xml" | plugins_of_pom)" = "$(plugins_of_pom <pom.xml)" ]
 }
 
 mkdir "$WORK/checkout"
