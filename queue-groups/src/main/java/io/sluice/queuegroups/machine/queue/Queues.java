@@ -269,7 +269,7 @@ public final class Queues {
     /**
      * Creates or redefines a queue with the options of its policy, and touches it. It ignores a definition that is
      * older than the present one, or is for an erased queue. It also ignores a change of type in a format that cannot
-     * convert queues: no leader logs one, and the queue's snapshot would be unreadable.
+     * convert queues, since the queue's snapshot would be unreadable. The control shard refuses such changes there.
      *
      * <p>A change of type converts the queue, and erases its soft-deleted subscriptions. {@link UncommittedRecords}
      * defers such a change while a stream has unfinished Kafka transactions.
