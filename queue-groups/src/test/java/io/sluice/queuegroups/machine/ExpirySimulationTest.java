@@ -11,6 +11,7 @@ import io.sluice.queuegroups.machine.context.Effects;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.entry.ShardEntryWriter;
 import io.sluice.queuegroups.machine.group.GroupMachine;
+import io.sluice.queuegroups.machine.store.IndexPages;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -29,15 +30,17 @@ class ExpirySimulationTest {
     }
 
     private void replay(List<RecordedLogs.Step> log) {
-        ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
-        ShardMachine replica = new ShardMachine(MachineLimits.DEFAULT);
+        IndexPages.Source pages =
+                RecordedLogs.pagesOf(position -> log.get(position).entry());
+        ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT, pages);
+        ShardMachine replica = new ShardMachine(MachineLimits.DEFAULT, pages);
         for (RecordedLogs.Step step : log) {
             long index = machine.appliedIndex() + 1;
             apply(index, step.entry(), machine, replica);
             if (random.nextInt(10) == 0) {
                 // Under the same index, since later entries refer to messages by theirs.
                 apply(index, changes(machine), machine, replica);
-                replica = ShardMachine.restore(Harness.join(machine.capture()));
+                replica = ShardMachine.restore(Harness.join(machine.capture()), pages);
             }
         }
     }
