@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The bytes of a node's objects after a full collection. */
 record LiveHeap(Map<String, Long> bytesByClass) {
@@ -21,14 +23,28 @@ record LiveHeap(Map<String, Long> bytesByClass) {
     private static final Pattern ROW = Pattern.compile("\\d+: +\\d+ +(\\d+) +(\\S+)");
     private static final int SHOWN_CLASSES = 20;
 
+    /**
+     * The smallest sample counts, since garbage only adds to one. A soft reference that was just used outlives the
+     * first collection, and the JVM skips a collection while native code holds an array.
+     */
+    private static final int SAMPLES = 3;
+
     static LiveHeap of(LocalNode node) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        // A soft reference that was just used outlives one collection.
-        Process process = new ProcessBuilder(jcmd, String.valueOf(node.pid()), "GC.run\nGC.class_histogram")
+        Process process = new ProcessBuilder(jcmd, String.valueOf(node.pid()), "GC.class_histogram\n".repeat(SAMPLES))
                 .redirectErrorStream(true)
                 .start();
-        String histogram = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as(histogram).isZero();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        List<LiveHeap> samples = Stream.of(output.split("#instances"))
+                .skip(1)
+                .map(LiveHeap::parse)
+                .toList();
+        assertThat(samples).as(output).hasSize(SAMPLES);
+        return Collections.min(samples, Comparator.comparingLong(LiveHeap::bytes));
+    }
+
+    private static LiveHeap parse(String histogram) {
         return new LiveHeap(ROW.matcher(histogram)
                 .results()
                 .collect(Collectors.toMap(row -> row.group(2), row -> Long.valueOf(row.group(1)), Long::sum)));
