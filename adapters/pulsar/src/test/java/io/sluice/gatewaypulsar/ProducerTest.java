@@ -393,6 +393,21 @@ class ProducerTest {
                 .isEqualTo(ServerError.ProducerBlockedQuotaExceededException);
     }
 
+    /** The Java client cannot parse a response with another type, and closes its connection. */
+    @Test
+    void findsOnlyTheSchemaTypesThatPulsarHas() {
+        for (int type = 1; type < 64; type++) {
+            byte[] version = {0, 0, 0, 0, 0, 0, 0, (byte) type};
+            BaseCommand request = WireClient.command(Type.GET_SCHEMA, all -> {
+                all.setGetSchema().setRequestId(1).setTopic(PulsarRig.TOPIC).setSchemaVersion(version);
+            });
+
+            assertThat(client.ask(request).getGetSchemaResponse().hasSchema())
+                    .as("type %d", type)
+                    .isEqualTo(Schema.Type.valueOf(type) != null);
+        }
+    }
+
     @Test
     void namesTheSchemaIfItExceedsTheSizeOfAMessage() {
         rig.node.tenants.limitMessageBytes(AdapterRig.ACME, 1_000);

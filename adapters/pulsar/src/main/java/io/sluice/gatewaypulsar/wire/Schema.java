@@ -20,8 +20,8 @@ public record Schema(int type, byte[] definition, Map<String, String> properties
     private static final int TYPE = 4;
     private static final int PROPERTIES = 5;
 
-    /** Clients fail on a type that they do not know. Pulsar's highest is below this. */
-    private static final int MAX_TYPE = 63;
+    /** Clients fail on a type that they do not know. This is the highest of Pulsar 4.2. */
+    private static final int MAX_TYPE = 22;
 
     private static final int HASHED = 0x40;
 
