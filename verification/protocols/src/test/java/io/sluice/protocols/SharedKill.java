@@ -1,5 +1,7 @@
 package io.sluice.protocols;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sluice.local.LocalCluster;
 import io.sluice.testsupport.Eventually;
 import java.util.ArrayList;
@@ -93,7 +95,7 @@ public final class SharedKill {
         return round.victim;
     }
 
-    /** Returns when all scenarios are set up. Only short steps of later scenarios then precede the kill. */
+    /** Returns when all scenarios are set up. The last scenario of the list may then take only short steps. */
     public void awaitTurn() throws InterruptedException {
         pause(Stop.TURN);
     }
@@ -166,9 +168,10 @@ public final class SharedKill {
                         awaitingTurn.add(each);
                     }
                 }
-                // Only short steps follow. A request after them would delay a kill that must come at an exact moment.
-                victimLed = inShard.leaderOf(FIRST_GROUP) == victim;
+                assertThat(awaitingTurn).as("scenarios that await their turn").isNotEmpty();
                 for (SharedKill each : awaitingTurn) {
+                    // A request after the last scenario's steps would delay a kill that must come at an exact moment.
+                    victimLed = inShard.leaderOf(FIRST_GROUP) == victim;
                     each.resumed.release();
                     each.stops.take();
                 }

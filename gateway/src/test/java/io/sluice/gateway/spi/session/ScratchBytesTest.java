@@ -2,6 +2,8 @@ package io.sluice.gateway.spi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.testsupport.Eventually;
+import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Test;
 
 class ScratchBytesTest {
@@ -11,7 +13,11 @@ class ScratchBytesTest {
         scratch.begin(1 << 20);
         scratch.reserve(1 << 20);
         scratch.end();
-        System.gc();
+        WeakReference<Object> garbage = new WeakReference<>(new Object());
+        Eventually.holds("a collection", () -> {
+            System.gc();
+            return garbage.refersTo(null);
+        });
         scratch.begin(1 << 20);
         assertThat(scratch.reserve(0).capacity()).isZero();
     }

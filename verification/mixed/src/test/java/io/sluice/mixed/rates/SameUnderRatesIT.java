@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.sluice.mixed.clients.Protocol;
 import io.sluice.mixed.rates.Script.Means;
 import io.sluice.mixed.run.Nodes;
-import io.sluice.testsupport.Sampled;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +44,6 @@ final class SameUnderRatesIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("groups")
-    @Sampled(oneIn = GROUP_COUNT)
     void ratesChangeOnlyTheTime(List<String> names, @TempDir Path folder) throws Exception {
         Vertx vertx = Vertx.vertx();
         try (Nodes nodes = new Nodes(1, folder)) {
