@@ -270,8 +270,9 @@
     <tests.main-job>**/SharedClassesIT.java,**/MainJobIT.java,**/ClusterIT.java,${tests.round-trips}</tests.main-job>
     <!-- The classes of the later stages. The stage "integration" has every *IT that is not named here. -->
     <tests.seeded>**/*SimulationTest.java,**/*SeedTest.java,**/*FuzzTest.java,**/Planted*Test.java</tests.seeded>
-    <tests.replays>**/ReleasedMachineTest.java,**/NextReleaseTest.java</tests.replays>
-    <tests.simulation>${tests.seeded},${tests.replays},**/*HeapTest.java</tests.simulation>
+    <tests.replays>**/ReleasedMachineTest.java,**/NextReleaseTest.java,**/GroupImportTest.java</tests.replays>
+    <tests.histories>**/ConsolidationTwinsTest.java,**/PagedHistoryTest.java,**/PagedLanesTest.java</tests.histories>
+    <tests.simulation>${tests.seeded},${tests.replays},${tests.histories},**/*HeapTest.java</tests.simulation>
     <tests.architecture>io/sluice/architecture/*Test.java</tests.architecture>
     <!-- The protocols whose clients need a class path of their own. -->
     <tests.own-clients>io/sluice/sqs/*IT.java,**/rocketmqtests/*IT.java,**/pulsartests/*IT.java</tests.own-clients>
