@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random runs from {@link Seeds}; {@code -Dsluice.simulation.steps=N} makes each longer. What a failing seed found
@@ -40,6 +41,13 @@ class MachineSimulationTest {
     @MethodSource("laterSeeds")
     void theSameHoldsWhileTheLeaderConsolidates(long seed) {
         run(seed, true);
+    }
+
+    /** These seeds switch orderByKey off before the raise of the format, or let lanes that are off run empty. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {6647804759849L, 7700000000081L, 7700000000118L, 7700000000485L})
+    void theSameHoldsAfterAnOrderWasSwitchedOff(long seed) {
+        run(seed);
     }
 
     static void run(long seed) {

@@ -154,6 +154,7 @@ final class Model {
         if (!spec.header().isEmpty() && queue.repeats.left(nowMs, limits.maxDedupeIdsPerTenant()) < 1) {
             return ErrorCode.THROTTLED;
         }
+        queue.lanes.closeIfIdle();
         if (!queue.makeRoom(this, false)) {
             return ErrorCode.QUOTA_EXCEEDED;
         }

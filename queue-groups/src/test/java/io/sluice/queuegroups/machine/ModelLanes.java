@@ -62,14 +62,25 @@ final class ModelLanes {
     /** After a definition: lanes go when they are empty. */
     void arrange() {
         QueueOptions options = queue.options;
-        boolean wanted = options.get(QueueOption.PRIORITY)
-                || !options.get(QueueOption.FAIR_BY).isEmpty();
+        boolean wanted = wanted();
         exist = wanted || exist && !ready().isEmpty();
         inOrder = !wanted && queue.owner.version >= 2;
         if (wanted) {
             byPriority = options.get(QueueOption.PRIORITY);
             ageMs = options.get(QueueOption.PRIORITY_AGE_MS);
         }
+    }
+
+    /** Before a publish: from format version 6, lanes that were switched off go once they are empty. */
+    void closeIfIdle() {
+        if (exist && queue.owner.version >= 6 && !wanted() && ready().isEmpty()) {
+            exist = false;
+        }
+    }
+
+    private boolean wanted() {
+        return queue.options.get(QueueOption.PRIORITY)
+                || !queue.options.get(QueueOption.FAIR_BY).isEmpty();
     }
 
     private List<Message> ready() {

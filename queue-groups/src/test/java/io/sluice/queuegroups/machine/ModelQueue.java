@@ -481,6 +481,11 @@ final class ModelQueue {
         }
     }
 
+    /** From format version 2, the present options decide whether the keys of undelivered messages count. */
+    void orderUndelivered() {
+        messages().filter(message -> message.deliveries == 0).forEach(Message::order);
+    }
+
     private void shrink(Model model) {
         OverflowPolicy policy = options.get(QueueOption.OVERFLOW);
         while (policy != OverflowPolicy.REJECT && held() > bound() && !idle.isEmpty()) {

@@ -132,6 +132,7 @@ final class Simulation {
         delayMs = delaying == null ? 0 : delaying.options.get(QueueOption.DELAY_MS);
         model.version = FormatVersion.NEWEST;
         model.raisedMs = model.nowMs;
+        ModelTopic.everyQueue(model).forEach(ModelQueue::orderUndelivered);
     }
 
     /** Waits until nothing is due: the model does not know which messages a higher TTL or delay would still reach. */
