@@ -66,9 +66,8 @@ public final class ControlMachine {
     /**
      * @param result the outcome
      * @param tenants names of the tenants that look different now
-     * @param settled tasks that are no longer needed
      */
-    public record Applied(ControlResult result, List<String> tenants, List<Long> settled) {}
+    public record Applied(ControlResult result, List<String> tenants) {}
 
     /** Applies the entry at that log index. */
     public Applied apply(long index, ControlEntry entry) {
@@ -94,15 +93,13 @@ public final class ControlMachine {
         if (entry.command() instanceof ControlCommand.ConfirmTasks confirm) {
             Confirmations.Outcome outcome = Confirmations.apply(state, confirm.tasks());
             return new Applied(
-                    new Done(false, null, List.of(), List.of(), outcome.newTasks(), index),
-                    outcome.tenants(),
-                    confirm.tasks());
+                    new Done(false, null, List.of(), List.of(), outcome.newTasks(), index), outcome.tenants());
         }
         ChangeSet pending = new ChangeSet(state, index, state.counters().timeMs(), entry.who());
         Refused refused = decide(pending, entry.command(), entry.clientMade());
         if (refused != null) {
             state.record(entry, "", refused.reason() + ": " + refused.message());
-            return new Applied(refused, List.of(), List.of());
+            return new Applied(refused, List.of());
         }
         Done done = pending.done();
         pending.commit();
@@ -115,11 +112,11 @@ public final class ControlMachine {
             // The other tenant must not learn the name of the API key, or the address.
             state.record(new ControlEntry(entry.timeMs(), AuditRecord.NODES, "", "", notice), notice.details(), "done");
         }
-        return new Applied(done, touched(pending), List.copyOf(pending.droppedTasks));
+        return new Applied(done, touched(pending));
     }
 
     private static Applied recorded(long index) {
-        return new Applied(new Done(false, null, List.of(), List.of(), List.of(), index), List.of(), List.of());
+        return new Applied(new Done(false, null, List.of(), List.of(), List.of(), index), List.of());
     }
 
     /** Why the command must not be logged now, since a node of an older release could not read it; else null. */

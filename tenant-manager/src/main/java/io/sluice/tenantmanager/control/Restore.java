@@ -41,6 +41,6 @@ public record Restore(List<Plan> plans, List<TenantRecord> tenants, List<AuditRe
         }
         audit.forEach(state::restore);
         return new ControlMachine.Applied(
-                new ControlResult.Done(true, null, List.of(), List.of(), List.of(), index), names, List.of());
+                new ControlResult.Done(true, null, List.of(), List.of(), List.of(), index), names);
     }
 }

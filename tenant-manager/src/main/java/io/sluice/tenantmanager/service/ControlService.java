@@ -130,7 +130,7 @@ public final class ControlService implements AutoCloseable {
         return new ControlShard.Listener() {
             @Override
             public void applied(String requestId, ControlMachine.Applied applied) {
-                waiters.settled(applied.settled());
+                waiters.entryApplied();
                 outcomes.settle(requestId, applied.result());
                 upkeep.changed();
                 boolean placing = !state.placements().tasks().isEmpty();

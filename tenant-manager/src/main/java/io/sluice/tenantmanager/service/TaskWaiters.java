@@ -14,6 +14,8 @@ final class TaskWaiters {
     private final ControlState state;
     private final AtomicLong next = new AtomicLong();
     private final Map<Long, Waiter> waiting = new ConcurrentHashMap<>();
+    /** Below the last index of the state while an entry is being applied. */
+    private volatile long appliedIndex;
 
     private record Waiter(List<Long> tasks, CompletableFuture<Void> settled) {}
 
@@ -21,7 +23,7 @@ final class TaskWaiters {
         this.state = state;
     }
 
-    /** Completes once none of the tasks is open. */
+    /** Completes once none of the tasks is open, and the entry that closed the last one is applied as a whole. */
     CompletableFuture<Void> await(List<Long> tasks) {
         Waiter waiter = new Waiter(List.copyOf(tasks), new CompletableFuture<>());
         long number = next.incrementAndGet();
@@ -35,15 +37,15 @@ final class TaskWaiters {
         waiting.values().removeIf(waiter -> waiter.settled() == settled);
     }
 
-    /** Some tasks were settled. */
-    void settled(List<Long> tasks) {
-        if (!tasks.isEmpty()) {
-            waiting.forEach(this::check);
-        }
+    /** Called on the apply thread after each entry, when the directory has its changes too. */
+    void entryApplied() {
+        appliedIndex = state.lastIndex();
+        waiting.forEach(this::check);
     }
 
     private void check(long number, Waiter waiter) {
-        if (waiter.tasks().stream().allMatch(id -> state.task(id) == null)) {
+        // The index is read last, so it is at least that of the entry which closed a task.
+        if (waiter.tasks().stream().allMatch(id -> state.task(id) == null) && state.lastIndex() == appliedIndex) {
             waiting.remove(number);
             waiter.settled().complete(null);
         }

@@ -60,6 +60,37 @@ class ControlServiceTest {
         }
     }
 
+    @Test
+    void aTaskIsNotConfirmedWhileItsConfirmationIsBeingApplied(Vertx vertx) throws Exception {
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        CompletableFuture<Void> resume = new CompletableFuture<>();
+        try (MemoryLogNode log = new MemoryLogNode();
+                ControlService service = ControlService.open(AdminServer.environment(log, vertx))) {
+            propose(service, tenant("acme"));
+            service.directory().onChange(change -> {
+                if (service.state().tasks().isEmpty()) {
+                    applying.complete(null);
+                    resume.join();
+                }
+            });
+            try {
+                var group = new ControlCommand.GroupSpec("g", null, List.of());
+                var done = (ControlResult.Done)
+                        service.propose(new ControlCommand.PutGroup("acme", group, false, 1), "test", "")
+                                .await(WAIT_S, TimeUnit.SECONDS);
+                applying.get(WAIT_S, TimeUnit.SECONDS);
+                Future<Boolean> patient = service.awaitTasks(done.tasks(), WAIT_S * 1_000L);
+
+                assertThat(service.awaitTasks(done.tasks(), 10).await(WAIT_S, TimeUnit.SECONDS))
+                        .isFalse();
+                resume.complete(null);
+                assertThat(patient.await(WAIT_S, TimeUnit.SECONDS)).isTrue();
+            } finally {
+                resume.complete(null);
+            }
+        }
+    }
+
     /** A replica that lags by more than the patience would never see the outcome of its newest attempt. */
     @Test
     void aNodeEntersWithItsFirstAttemptHoweverLateThatIsApplied(Vertx vertx) throws Exception {

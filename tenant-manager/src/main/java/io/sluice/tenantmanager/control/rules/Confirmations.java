@@ -28,12 +28,11 @@ public final class Confirmations {
         Map<Long, Set<Long>> readyByGroup = new LinkedHashMap<>();
         Map<Long, ShardTask> sample = new LinkedHashMap<>();
         List<ShardTask> moved = new ArrayList<>();
-        for (long id : taskIds) {
+        for (long id : new LinkedHashSet<>(taskIds)) {
             ShardTask task = state.task(id);
             if (task == null) {
                 continue;
             }
-            state.removeTask(id);
             if (task.kind() == ShardTask.Kind.MOVE_GROUP) {
                 moved.add(task);
             } else if (task.kind() == ShardTask.Kind.DEFINE_GROUP || task.kind() == ShardTask.Kind.DEFINE_QUEUE) {
@@ -58,6 +57,8 @@ public final class Confirmations {
             touched.add(move.tenant());
             newTasks.add(MoveRules.moved(state, move, newTasks.size()));
         }
+        // Last, since a caller who sees no pending task relies on its results.
+        taskIds.forEach(state::removeTask);
         return new Outcome(List.copyOf(touched), List.copyOf(newTasks));
     }
 

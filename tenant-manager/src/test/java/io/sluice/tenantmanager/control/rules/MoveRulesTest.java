@@ -93,9 +93,8 @@ class MoveRulesTest {
     void aMoveThatWasCalledOffLeavesTheGroupAndHasTheOtherShardForgetIt() {
         move(1);
         ShardTask move = onlyTask();
-        ControlMachine.Applied applied =
-                apply(new ControlCommand.CallOffMove(move.id(), "acme", "orders", "it is full there"));
-        assertThat(applied.settled()).containsExactly(move.id());
+        apply(new ControlCommand.CallOffMove(move.id(), "acme", "orders", "it is full there"));
+        assertThat(state.task(move.id())).isNull();
         assertThat(group().shard()).isZero();
         ShardTask forget = onlyTask();
         assertThat(forget.kind()).isEqualTo(ShardTask.Kind.FORGET_IMPORT);
