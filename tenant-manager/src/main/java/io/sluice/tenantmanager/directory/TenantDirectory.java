@@ -70,6 +70,8 @@ public final class TenantDirectory implements Directory {
     private volatile long completeIndex;
     /** As of that entry. */
     private volatile List<StagedTenant> imports = List.of();
+    /** As of that entry, so that no move ends before its group has its new shard here. */
+    private volatile List<ShardTask> moves = List.of();
 
     /** @param nowMs time of the control log */
     public TenantDirectory(ControlState state, SigningSecrets secrets, LongSupplier nowMs) {
@@ -112,8 +114,8 @@ public final class TenantDirectory implements Directory {
 
     @Override
     public Set<Long> groupsLeaving(int shard) {
-        return state.tasks().values().stream()
-                .filter(task -> task.kind() == ShardTask.Kind.MOVE_GROUP && task.shard() == shard)
+        return moves.stream()
+                .filter(move -> move.shard() == shard)
                 .map(ShardTask::groupId)
                 .collect(Collectors.toSet());
     }
@@ -121,6 +123,9 @@ public final class TenantDirectory implements Directory {
     /** Call it on the apply thread, after the updates of an entry or a reload. */
     public void complete() {
         imports = state.imports();
+        moves = state.tasks().values().stream()
+                .filter(task -> task.kind() == ShardTask.Kind.MOVE_GROUP)
+                .toList();
         completeIndex = state.lastIndex();
     }
 

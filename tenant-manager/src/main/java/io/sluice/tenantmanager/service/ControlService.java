@@ -130,7 +130,7 @@ public final class ControlService implements AutoCloseable {
         return new ControlShard.Listener() {
             @Override
             public void applied(String requestId, ControlMachine.Applied applied) {
-                waiters.entryApplied();
+                waiters.applied();
                 outcomes.settle(requestId, applied.result());
                 upkeep.changed();
                 boolean placing = !state.placements().tasks().isEmpty();
@@ -140,6 +140,11 @@ public final class ControlService implements AutoCloseable {
                     reconciler.wake();
                 }
                 keyUpkeep.applied();
+            }
+
+            @Override
+            public void restored() {
+                waiters.applied();
             }
 
             @Override

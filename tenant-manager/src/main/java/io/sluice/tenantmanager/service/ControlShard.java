@@ -26,6 +26,8 @@ public final class ControlShard implements LogStateMachine {
     interface Listener {
         void applied(String requestId, ControlMachine.Applied applied);
 
+        void restored();
+
         void leading();
 
         void following();
@@ -98,6 +100,7 @@ public final class ControlShard implements LogStateMachine {
         heap.countAll();
         directory.reload();
         directory.complete();
+        listeners.forEach(Listener::restored);
     }
 
     @Override

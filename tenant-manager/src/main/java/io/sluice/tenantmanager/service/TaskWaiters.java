@@ -37,8 +37,8 @@ final class TaskWaiters {
         waiting.values().removeIf(waiter -> waiter.settled() == settled);
     }
 
-    /** Called on the apply thread after each entry, when the directory has its changes too. */
-    void entryApplied() {
+    /** Called on the apply thread after each entry or snapshot, when the directory has its changes too. */
+    void applied() {
         appliedIndex = state.lastIndex();
         waiting.forEach(this::check);
     }

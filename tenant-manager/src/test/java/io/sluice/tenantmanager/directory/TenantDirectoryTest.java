@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.api.AuthResult;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TenantChange;
+import io.sluice.tenantmanager.control.Commands;
 import io.sluice.tenantmanager.control.ControlMachine;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.identity.Key;
@@ -158,6 +159,19 @@ class TenantDirectoryTest {
         onboard("other", "publish:*/*");
 
         assertThat(refused("acme", made.key()).code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+    }
+
+    @Test
+    void aGroupIsLeavingUntilTheEntryThatEndsItsMoveIsHere() {
+        apply(Commands.tenant("acme", Commands.group("orders")));
+        apply(new ControlCommand.ConfirmTasks(List.copyOf(state.tasks().keySet())));
+        apply(new ControlCommand.MoveGroup("acme", "orders", 1, 3));
+        directory.complete();
+
+        apply(new ControlCommand.ConfirmTasks(List.copyOf(state.tasks().keySet())));
+        assertThat(directory.groupsLeaving(0)).hasSize(1);
+        directory.complete();
+        assertThat(directory.groupsLeaving(0)).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.sluice.log.api.ReplicatedLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +16,18 @@ import org.jspecify.annotations.Nullable;
 /** A node with one {@link MemoryLog}. Its entries outlive {@link #close}, so that opening again replays them. */
 public final class MemoryLogNode implements LogNode {
     private volatile @Nullable MemoryLog log;
+    private volatile @Nullable LogStateMachine machine;
     private volatile boolean unavailable;
     private volatile long leadsBeforeOpenMs;
 
     /** From now on {@link #open} returns so long after the machine leads. */
     public void leadsBeforeOpen(long ms) {
         leadsBeforeOpenMs = ms;
+    }
+
+    /** The machine of the open log. */
+    public LogStateMachine machine() {
+        return Objects.requireNonNull(machine);
     }
 
     /** All entries, as text. */
@@ -44,6 +51,7 @@ public final class MemoryLogNode implements LogNode {
 
     @Override
     public ReplicatedLog open(String name, LogStateMachine machine) {
+        this.machine = machine;
         log = new MemoryLog(name, machine, entries());
         log.failAppends(unavailable);
         log.lead();

@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.fakes.MemoryLogNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(VertxExtension.class)
 class ControlServiceTest {
@@ -88,6 +90,24 @@ class ControlServiceTest {
             } finally {
                 resume.complete(null);
             }
+        }
+    }
+
+    @Test
+    void aSnapshotWithoutATaskEndsTheWaitForIt(Vertx vertx, @TempDir Path snapshot) throws Exception {
+        try (MemoryLogNode log = new MemoryLogNode();
+                ControlService service = ControlService.open(AdminServer.environment(log, vertx))) {
+            propose(service, tenant("acme"));
+            log.machine().capture().write(snapshot, bytes -> {});
+            log.machine().onFollowing("n2");
+            var group = new ControlCommand.GroupSpec("g", null, List.of());
+            propose(service, new ControlCommand.PutGroup("acme", group, false, 1));
+            Future<Boolean> confirmed =
+                    service.awaitTasks(List.of(service.state().tasks().firstKey()), WAIT_S * 1_000L);
+
+            log.machine().restore(snapshot);
+
+            assertThat(confirmed.await(WAIT_S, TimeUnit.SECONDS)).isTrue();
         }
     }
 

@@ -286,8 +286,8 @@ public final class ChangeSet {
         state.imports(imports);
         state.encryption(encryption);
         state.revokedCertificates(revokedCertificates);
-        droppedTasks.forEach(state::removeTask);
         tasks.forEach(state::put);
+        droppedTasks.forEach(state::removeTask);
         if (placed > 0) {
             state.placed(placed);
         }

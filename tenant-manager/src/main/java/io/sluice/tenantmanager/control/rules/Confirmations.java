@@ -57,7 +57,7 @@ public final class Confirmations {
             touched.add(move.tenant());
             newTasks.add(MoveRules.moved(state, move, newTasks.size()));
         }
-        // Last, since a caller who sees no pending task relies on its results.
+        // Last, so that a reader who finds no open task also finds its results in the state.
         taskIds.forEach(state::removeTask);
         return new Outcome(List.copyOf(touched), List.copyOf(newTasks));
     }
