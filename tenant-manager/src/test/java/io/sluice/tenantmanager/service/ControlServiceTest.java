@@ -101,9 +101,10 @@ class ControlServiceTest {
             log.machine().capture().write(snapshot, bytes -> {});
             log.machine().onFollowing("n2");
             var group = new ControlCommand.GroupSpec("g", null, List.of());
-            propose(service, new ControlCommand.PutGroup("acme", group, false, 1));
-            Future<Boolean> confirmed =
-                    service.awaitTasks(List.of(service.state().tasks().firstKey()), WAIT_S * 1_000L);
+            var done = (ControlResult.Done)
+                    service.propose(new ControlCommand.PutGroup("acme", group, false, 1), "test", "")
+                            .await(WAIT_S, TimeUnit.SECONDS);
+            Future<Boolean> confirmed = service.awaitTasks(done.tasks(), WAIT_S * 1_000L);
 
             log.machine().restore(snapshot);
 
