@@ -129,6 +129,11 @@ public final class TenantDirectory implements Directory {
         completeIndex = state.lastIndex();
     }
 
+    /** Returns false while an entry or a snapshot is being applied. */
+    public boolean isComplete() {
+        return state.lastIndex() == completeIndex;
+    }
+
     @Override
     public boolean isKept(long groupId, long queueId) {
         DeletedItems items = state.offboarding().items();

@@ -71,7 +71,7 @@ public final class ControlService implements AutoCloseable {
     private final EntryCodec codec = new EntryCodec();
     private final AwaitedOutcomes outcomes =
             new AwaitedOutcomes(UUID.randomUUID().toString());
-    private final TaskWaiters waiters = new TaskWaiters(state);
+    private final TaskWaiters waiters;
     private final SiblingDefinitions definitions;
     private final Reconciler reconciler;
     private final PartitionUpkeep partitionUpkeep;
@@ -91,6 +91,7 @@ public final class ControlService implements AutoCloseable {
         this.clock = new LogClock(LOG_NAME, parts.cluster()::nowMs);
         this.secrets = new SigningSecrets(parts.keys());
         this.directory = new TenantDirectory(state, secrets, this::nowMs);
+        this.waiters = new TaskWaiters(state, directory);
         this.node = node;
         this.shards = parts.shards();
         this.heap = new DefinitionHeap(state, machine, parts.heap());

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.service;
 
 import io.sluice.tenantmanager.control.state.ControlState;
+import io.sluice.tenantmanager.directory.TenantDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,15 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class TaskWaiters {
     private final ControlState state;
+    private final TenantDirectory directory;
     private final AtomicLong next = new AtomicLong();
     private final Map<Long, Waiter> waiting = new ConcurrentHashMap<>();
-    /** Below the last index of the state while an entry is being applied. */
-    private volatile long appliedIndex;
 
     private record Waiter(List<Long> tasks, CompletableFuture<Void> settled) {}
 
-    TaskWaiters(ControlState state) {
+    TaskWaiters(ControlState state, TenantDirectory directory) {
         this.state = state;
+        this.directory = directory;
     }
 
     /** Completes once none of the tasks is open, and the entry that closed the last one is applied as a whole. */
@@ -39,13 +40,12 @@ final class TaskWaiters {
 
     /** Called on the apply thread after each entry or snapshot, when the directory has its changes too. */
     void applied() {
-        appliedIndex = state.lastIndex();
         waiting.forEach(this::check);
     }
 
     private void check(long number, Waiter waiter) {
-        // The index is read last, so it is at least that of the entry which closed a task.
-        if (waiter.tasks().stream().allMatch(id -> state.task(id) == null) && state.lastIndex() == appliedIndex) {
+        // The tasks are read first, so that the directory is compared with the entry that closed them.
+        if (waiter.tasks().stream().allMatch(id -> state.task(id) == null) && directory.isComplete()) {
             waiting.remove(number);
             waiter.settled().complete(null);
         }
