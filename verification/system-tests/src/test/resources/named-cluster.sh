@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Three nodes that know each other by name, on IPv6. One returns under another address.
+# Three nodes that know each other by name, on IPv6. One returns under another address. Then two return
+# at each other's addresses, and their names follow late.
 # Usage: unshare --net --mount --pid --fork --kill-child --mount-proc bash named-cluster.sh FOLDER COMMAND…
 # The namespaces have no network but their loopback, and end all nodes when this script ends.
 set -euo pipefail
@@ -42,7 +43,8 @@ printf '127.0.0.1 localhost %s\nfd00::1 n1.test\nfd00::2 n2.test\nfd00::3 n3.tes
 mount --bind hosts /etc/hosts
 (umask 077 && head -c 32 /dev/urandom | base64 >secret)
 
-for i in 1 2 3; do start "n$i" "fd00::$i"; done
+pids=()
+for i in 1 2 3; do start "n$i" "fd00::$i" && pids[i]=$!; done
 await 160 fd00::1 fd00::2 fd00::3
 
 # SIGHUP must not end a node.
@@ -54,3 +56,20 @@ moved=$(sed 's/fd00::3/fd00::4/' hosts)
 echo "$moved" >hosts
 start n3 fd00::4
 await 70 fd00::4 fd00::1 fd00::2
+
+kill -KILL "${pids[2]}" $!
+wait "${pids[2]}" $! || true
+start n2 fd00::4
+start n3 fd00::2
+# The stale names lead both to themselves, and n1 to the wrong one.
+for log in n2 n3; do
+  began=$SECONDS
+  until grep -q 'bus connection .* but has reached node' "$log.log"; do
+    ((SECONDS - began < 70)) || { echo "$log has refused no connection"; tail -n 20 ./*.log; exit 1; }
+    sleep 1
+  done
+done
+get fd00::1 /v1/cluster | grep 'starting or stopping' >/dev/null || { echo "n1 shows stranded nodes as healthy"; exit 1; }
+swapped=$(sed 's/fd00::2 n2/fd00::4 n2/; s/fd00::4 n3/fd00::2 n3/' hosts)
+echo "$swapped" >hosts
+await 70 fd00::1 fd00::2 fd00::4

@@ -10,6 +10,7 @@ import io.sluice.app.cluster.ShardFollower;
 import io.sluice.app.folder.ClusterSecret;
 import io.sluice.app.folder.DataFolder;
 import io.sluice.app.folder.FirstStart;
+import io.sluice.app.folder.SecretIdsFile;
 import io.sluice.app.grid.Grid;
 import io.sluice.app.health.HealthEffects;
 import io.sluice.app.health.HealthSensors;
@@ -135,9 +136,10 @@ final class NodeStarter {
         AdminTokenSource admin = parts.add("admin tokens", AdminTokenSource.open(config.admin(), data.path()));
         ClusterKeys keys = ClusterSecret.read(config.cluster().secretKey(), data.path(), membership.isAlone());
         ReadableMeters meters = new ReadableMeters(registry);
-        Vertx vertx = entry.startBus(security.tls());
+        List<String> secretIds = SecretIdsFile.with(keys.ids(), data.path());
+        Vertx vertx = entry.startBus(security.tls(), secretIds, meters);
         CertificateWatch certificate = watchCertificate(vertx, meters);
-        LogNode logs = startLogs(security.secure(logOptions(data)), data, meters);
+        LogNode logs = startLogs(security.secure(logOptions(data).withSecretIds(secretIds)), data, meters);
         Promise<RoutedShards.Open> shardsOpen = Promise.promise();
         RoutedShards shards = new RoutedShards(shardsOpen.future());
         ClusterReports reports = parts.add("reports", entry.reports(vertx, logs));
@@ -149,6 +151,7 @@ final class NodeStarter {
         security.follow(tenants, logs, reports.own());
         ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data, logs);
         security.entered();
+        SecretIdsFile.store(keys.ids(), data.path());
         TenantLink link = link(tenants, meters);
         ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
         placed.follow(map);

@@ -8614,8 +8614,8 @@ components:
           type: [string, "null"]
         ailments:
           description: >-
-            The reasons why the node reports itself unhealthy, worst first. Empty if the node is healthy or does not
-            respond.
+            The reasons why the node reports itself unhealthy, worst first. A node that is starting or stopping has one.
+            Empty if the node is healthy or does not respond.
           type: array
           items:
             type: string

@@ -16,7 +16,9 @@ import io.sluice.app.start.StartStep;
 import io.sluice.app.tls.ClusterTls;
 import io.sluice.config.SluiceConfig;
 import io.sluice.log.api.LogNode;
+import io.sluice.log.api.PeerGreeting;
 import io.sluice.log.api.ReplicatedLog;
+import io.sluice.metrics.Meters;
 import io.sluice.metrics.ReadableMeters;
 import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.tenantmanager.TenantManager;
@@ -50,7 +52,9 @@ public final class ClusterEntry {
     }
 
     /** @param tls null without {@code cluster.tls} */
-    public Vertx startBus(@Nullable ClusterTls tls) throws IOException {
+    public Vertx startBus(@Nullable ClusterTls tls, List<String> secretIds, Meters meters) throws IOException {
+        PeerGreeting self =
+                new PeerGreeting(config.cluster().name(), config.node().id(), secretIds);
         Vertx vertx = membership.isAlone()
                 ? Grid.alone(config)
                 : StartStep.await(
@@ -58,7 +62,7 @@ public final class ClusterEntry {
                                 .formatted(
                                         config.cluster().busPort(),
                                         config.cluster().host()),
-                        Grid.start(config, tls));
+                        Grid.start(config, tls, self, meters));
         parts.add("grid", () -> StartStep.awaitClose("leaving the cluster", vertx.close()));
         return vertx;
     }

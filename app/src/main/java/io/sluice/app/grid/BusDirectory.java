@@ -60,7 +60,7 @@ public final class BusDirectory implements ClusterManager {
     private volatile @Nullable Vertx vertx;
 
     /** @param tls null without {@code cluster.tls} */
-    BusDirectory(SluiceConfig config, @Nullable ClusterTls tls) {
+    BusDirectory(SluiceConfig config, @Nullable ClusterTls tls, GridGreeting greeting) {
         ClusterSettings cluster = config.cluster();
         self = config.node().id();
         cluster.members().forEach(node -> known.put(node.id(), at(node.host(), node.busPort())));
@@ -68,7 +68,7 @@ public final class BusDirectory implements ClusterManager {
         Config settings = Grid.hazelcast(cluster);
         settings.getMemberAttributeConfig().setAttribute(NODE, self);
         settings.getMemberAttributeConfig().setAttribute(BUS, cluster.host() + ":" + cluster.busPort());
-        member = new GridMember(settings, tls);
+        member = new GridMember(settings, tls, greeting);
     }
 
     private static NodeInfo at(String host, int port) {
@@ -120,7 +120,7 @@ public final class BusDirectory implements ClusterManager {
         if (info == null) {
             promise.fail(new VertxException("node " + node + " is not known", true));
         } else {
-            promise.succeed(info);
+            promise.succeed(at(BusDialer.target(node, info.host()), info.port()));
         }
     }
 

@@ -11,11 +11,15 @@ import com.hazelcast.internal.util.ConcurrencyUtil;
 import io.github.bucket4j.grid.hazelcast.HazelcastProxyManager;
 import io.sluice.app.start.Endpoints;
 import io.sluice.app.tls.ClusterTls;
+import io.sluice.app.tls.PeerRefusals;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterSettings;
 import io.sluice.config.SluiceConfig.Member;
 import io.sluice.gateway.ClientTransport;
 import io.sluice.log.api.NameResolution;
+import io.sluice.log.api.PeerGreeting;
+import io.sluice.metrics.Meters;
+import io.sluice.vertxaccess.VertxBus;
 import io.sluice.vertxaccess.VertxRuntime;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Grid {
     private static final int PING_MS = 1_000;
-    private static final int PONG_MS = 2_000;
+    static final int PONG_MS = 2_000;
     /** Else a node that was cut off is called once, and again only after so many seconds as it has been away. */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     /** The same for bytes that the peer does not acknowledge. */
@@ -59,11 +63,15 @@ public final class Grid {
             Map.entry("hazelcast.max.join.seconds", "86400"),
             // A stop hands the token buckets over. They are not worth waiting for a member that cannot be reached.
             Map.entry("hazelcast.graceful.shutdown.max.wait", "10"),
-            // A closed connection can lose the response to a migration. The grid's calls stall until this timeout.
-            Map.entry("hazelcast.partition.migration.timeout", "15"),
+            // A closed connection can lose the response to a migration. The grid's calls stall for the sum of these
+            // two timeouts. Any other call fails after twice the second one, by when a silent member is removed.
+            Map.entry("hazelcast.partition.migration.timeout", "5"),
+            Map.entry("hazelcast.operation.call.timeout.millis", "10000"),
+            // A member that starts waits so long for an address that nobody has any more.
+            Map.entry("hazelcast.socket.connect.timeout.seconds", "3"),
             // Nodes that started apart, or were cut off, find each other again in seconds instead of minutes.
             Map.entry("hazelcast.merge.first.run.delay.seconds", "10"),
-            Map.entry("hazelcast.merge.next.run.delay.seconds", "10"),
+            Map.entry("hazelcast.merge.next.run.delay.seconds", "5"),
             // It holds a few hundred registrations: the defaults are made for a database.
             Map.entry("hazelcast.operation.thread.count", "2"),
             Map.entry("hazelcast.operation.generic.thread.count", "2"),
@@ -72,16 +80,6 @@ public final class Grid {
             Map.entry("hazelcast.partition.count", "31"));
 
     private Grid() {}
-
-    /** Completes when this node is a member of the grid and its event bus listens. */
-    static Future<Vertx> join(SluiceConfig config) {
-        return join(config, null);
-    }
-
-    /** As {@link #join(SluiceConfig)}, with TLS unless that is null. */
-    static Future<Vertx> join(SluiceConfig config, @Nullable ClusterTls tls) {
-        return start(config, tls).compose(vertx -> directory(vertx).joined().map(vertx));
-    }
 
     /** For a node without others: no member of a grid, and an event bus that opens no port. */
     public static Vertx alone(SluiceConfig config) {
@@ -97,7 +95,7 @@ public final class Grid {
      *
      * @param tls null without {@code cluster.tls}
      */
-    public static Future<Vertx> start(SluiceConfig config, @Nullable ClusterTls tls) {
+    public static Future<Vertx> start(SluiceConfig config, @Nullable ClusterTls tls, PeerGreeting self, Meters meters) {
         reuseCallbackThreads();
         EventBusOptions bus = new EventBusOptions()
                 .setHost(config.cluster().host())
@@ -116,11 +114,19 @@ public final class Grid {
         return Vertx.builder()
                 .with(options)
                 .withTransport(ClientTransport.best())
-                .withClusterManager(new BusDirectory(config, tls))
+                .withClusterManager(
+                        new BusDirectory(config, tls, new GridGreeting(self, new PeerRefusals(meters, "grid"))))
                 .buildClustered()
+                .map(vertx -> checkPeers(vertx, self, new PeerRefusals(meters, "bus")))
                 .compose(vertx -> tls == null
                         ? Future.succeededFuture(vertx)
                         : tls.takeOverBus(vertx).map(vertx));
+    }
+
+    private static Vertx checkPeers(Vertx vertx, PeerGreeting self, PeerRefusals refusals) {
+        VertxBus.dialWith(vertx, new BusDialer(vertx, self, refusals));
+        VertxBus.beforeAccepting(vertx, socket -> BusCallerCheck.add(socket, self, refusals));
+        return vertx;
     }
 
     /** With fewer than three cores, Hazelcast starts a thread for each answer. It has no setting for that. */

@@ -1,8 +1,9 @@
 package io.sluice.app.grid;
 
 import com.hazelcast.config.Config;
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import com.hazelcast.internal.networking.ChannelInitializer;
 import io.sluice.app.grid.tls.GridTls;
 import io.sluice.app.tls.ClusterTls;
 import io.sluice.vertxaccess.VertxRuntime;
@@ -14,11 +15,12 @@ import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and stops this node's member of the grid, and gives it to Vert.x's cluster manager. That manager could start a
- * member itself, but not one with TLS. Safe for any thread.
+ * member itself, but not one with a {@link GridContext}. Safe for any thread.
  */
 final class GridMember {
     /** The cluster manager refuses a member without this attribute. */
@@ -26,12 +28,14 @@ final class GridMember {
 
     private final Config settings;
     private final @Nullable ClusterTls tls;
+    private final GridGreeting greeting;
     private volatile @Nullable GridTls secured;
 
     /** @param tls null without {@code cluster.tls} */
-    GridMember(Config settings, @Nullable ClusterTls tls) {
+    GridMember(Config settings, @Nullable ClusterTls tls, GridGreeting greeting) {
         this.settings = settings;
         this.tls = tls;
+        this.greeting = greeting;
         settings.getMemberAttributeConfig()
                 .setAttribute(VERTX_NODE_ID, UUID.randomUUID().toString());
     }
@@ -55,12 +59,14 @@ final class GridMember {
     }
 
     private HazelcastInstance start() {
-        if (tls == null) {
-            return Hazelcast.newHazelcastInstance(settings);
+        UnaryOperator<ChannelInitializer> handlers = UnaryOperator.identity();
+        if (tls != null) {
+            GridTls started = new GridTls(tls);
+            secured = started;
+            started.start();
+            handlers = started::secure;
         }
-        GridTls started = new GridTls(tls);
-        secured = started;
-        return started.startMember(settings);
+        return HazelcastInstanceFactory.newHazelcastInstance(settings, null, new GridContext(greeting, handlers));
     }
 
     Future<Void> leave(Vertx vertx, HazelcastClusterManager manager) {

@@ -30,6 +30,7 @@ public final class LogOutput {
             // Tell several times a second of a node that is away; ClusterReports tells it once.
             Map.entry("com.hazelcast.internal.server.tcp", Level.ERROR),
             Map.entry("com.hazelcast.internal.cluster.impl", Level.ERROR),
+            Map.entry("io.sluice.app.grid.GridJoiner", Level.ERROR),
             Map.entry("com.alipay.sofa.jraft.core.ReplicatorGroupImpl", Level.OFF),
             Map.entry("com.alipay.sofa.jraft.core.Replicator", Level.ERROR),
             Map.entry("com.alipay.sofa.jraft.rpc.impl.AbstractClientService", Level.OFF),

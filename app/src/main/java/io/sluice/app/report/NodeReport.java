@@ -4,10 +4,12 @@ import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
+import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.ClusterView.Certificate;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -126,9 +128,16 @@ public record NodeReport(
         return version.isEmpty() ? UNREPORTED_VERSION : version;
     }
 
-    /** Why the node is unhealthy; empty if it is not, or does not tell. */
+    /**
+     * Why the node is unhealthy; empty if it is not, or does not tell. A node reports long before it checks its health,
+     * and it stays in its start for as long as its requests get no responses.
+     */
     public List<String> ailments() {
-        return vitals == null ? List.of() : vitals.reasons();
+        List<String> reasons = new ArrayList<>(vitals == null ? List.of() : vitals.reasons());
+        if (tcp.isEmpty()) {
+            reasons.add(ClusterView.Node.NOT_SERVING);
+        }
+        return reasons;
     }
 
     @Nullable

@@ -8,6 +8,7 @@ import io.sluice.log.api.HandshakeFailure;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.metrics.Meters;
 import io.sluice.vertxaccess.TlsConnection;
+import io.sluice.vertxaccess.VertxBus;
 import io.sluice.vertxaccess.VertxTls;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -170,7 +171,7 @@ public final class ClusterTls {
     public Future<?> takeOverBus(Vertx vertx) {
         watch(() -> VertxTls.busConnections(vertx));
         VertxTls.limitHandshakes(
-                VertxTls.busServer(vertx), caller -> busRefusals.refused(caller, HandshakeFailure.CROWDED));
+                VertxBus.server(vertx), caller -> busRefusals.refused(caller, HandshakeFailure.CROWDED));
         return VertxTls.secureBus(vertx, server(), client(), failure -> {
             if (HandshakeFailure.isOne(failure)) {
                 busRefusals.refused("a caller", HandshakeFailure.describe(failure));

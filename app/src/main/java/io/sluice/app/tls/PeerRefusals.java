@@ -10,7 +10,7 @@ public final class PeerRefusals {
     private final RefusalLog log;
 
     /** @param port {@code bus} or {@code grid} */
-    PeerRefusals(Meters meters, String port) {
+    public PeerRefusals(Meters meters, String port) {
         this.count = meters.counter(
                 "sluice.cluster.refused", "Connections that the event bus or the grid refused", "port", port);
         this.log = new RefusalLog(LoggerFactory.getLogger(PeerRefusals.class), port);

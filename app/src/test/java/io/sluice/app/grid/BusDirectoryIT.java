@@ -36,7 +36,7 @@ final class BusDirectoryIT {
     void start() throws Exception {
         List<Integer> ports = FreePorts.choose(2 * NODES + 1);
         for (int i = 0; i < NODES; i++) {
-            nodes.add(get(Grid.join(config(i, ports))));
+            nodes.add(get(Grids.join(config(i, ports))));
             Grid.directory(nodes.get(i)).numbered(number -> "n" + (number - 40));
         }
     }

@@ -23,6 +23,7 @@ final class BusDirectoryTest {
                 new ConfigLoader()
                         .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
                         .config(),
+                null,
                 null);
     }
 

@@ -47,7 +47,7 @@ final class GridExposureIT {
         SluiceConfig config = config(busPort, gridPort);
         LogOutput.apply(config.logging());
         Set<String> before = OwnSockets.listening();
-        Vertx vertx = Grid.join(config).await(60, TimeUnit.SECONDS);
+        Vertx vertx = Grids.join(config).await(60, TimeUnit.SECONDS);
         try {
             Set<String> opened = OwnSockets.listening();
             opened.removeAll(before);

@@ -29,7 +29,7 @@ class GridIT {
                 .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
                 .config();
         LogOutput.apply(config.logging());
-        Vertx vertx = Grid.join(config).await(60, TimeUnit.SECONDS);
+        Vertx vertx = Grids.join(config).await(60, TimeUnit.SECONDS);
         try {
             assertThat(vertx.isClustered()).isTrue();
             assertThat(vertx.isNativeTransportEnabled()).isTrue();

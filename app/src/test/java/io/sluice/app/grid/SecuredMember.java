@@ -50,7 +50,7 @@ final class SecuredMember implements AutoCloseable {
         data = DataFolder.open(folder.resolve(config.node().id()), config.node().id(), "sluice", heldVersion);
         watch = ClusterTlsWatch.start(config, data, meters);
         watch.follow(() -> map, () -> revoked);
-        joined = Grid.join(config, watch.tls());
+        joined = Grids.join(config, watch.tls(), "secret", meters);
     }
 
     static SluiceConfig config(int index, List<Integer> ports, String... more) throws Exception {

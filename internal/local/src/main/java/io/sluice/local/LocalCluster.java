@@ -90,18 +90,24 @@ public final class LocalCluster implements AutoCloseable {
      *
      * @param host address that it binds to and that others reach it at
      * @param prefix see {@link LocalNodeSpec#prefix}
+     * @param name by which the other nodes find it. Nodes with a name other than their address all have the same ports
+     *     for each other, as pods do
      */
-    public record Place(String host, List<String> prefix) {
+    public record Place(String host, List<String> prefix, String name) {
         public static final Place LOOPBACK = new Place("127.0.0.1", List.of());
 
         public Place {
             prefix = List.copyOf(prefix);
         }
 
+        public Place(String host, List<String> prefix) {
+            this(host, prefix, host);
+        }
+
         /**
          * Addresses beyond loopback need the setting {@code cluster.insecure}: these nodes have no TLS between them.
          */
-        private List<String> flags() {
+        public List<String> flags() {
             return host.equals(LOOPBACK.host)
                     ? List.of()
                     : List.of("--gateway-host", host, "--cluster-host", host, "--cluster-insecure", "true");
@@ -132,12 +138,12 @@ public final class LocalCluster implements AutoCloseable {
         String token = Files.readString(tokenFile);
         Path secret = spec.node().data().resolve("cluster.secret");
         SecretFile.provideClusterSecret(secret);
-        List<Integer> ports = spec.firstPort() == 0 ? FreePorts.choose(PORTS_PER_NODE * spec.count()) : portsFrom(spec);
+        List<Integer> ports = ports(spec);
         String members = IntStream.range(0, spec.count())
                 .mapToObj(i -> "n%d=%s:%d:%d:%d"
                         .formatted(
                                 i + 1,
-                                spec.place(i).host(),
+                                spec.place(i).name(),
                                 ports.get(PORTS_PER_NODE * i + 2),
                                 ports.get(PORTS_PER_NODE * i + 4),
                                 ports.get(PORTS_PER_NODE * i + 3)))
@@ -164,6 +170,18 @@ public final class LocalCluster implements AutoCloseable {
                     .withFlags(flags));
         }
         return specs;
+    }
+
+    private static List<Integer> ports(Spec spec) throws IOException {
+        List<Integer> ports = new ArrayList<>(
+                spec.firstPort() == 0 ? FreePorts.choose(PORTS_PER_NODE * spec.count()) : portsFrom(spec));
+        for (int i = 0; i < spec.count(); i++) {
+            boolean isNamed = !spec.place(i).name().equals(spec.place(i).host());
+            for (int p = PORT_FLAGS.indexOf("--raft-port"); isNamed && p < PORTS_PER_NODE; p++) {
+                ports.set(PORTS_PER_NODE * i + p, ports.get(p));
+            }
+        }
+        return ports;
     }
 
     private static List<Integer> portsFrom(Spec spec) {

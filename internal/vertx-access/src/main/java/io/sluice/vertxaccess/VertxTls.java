@@ -6,7 +6,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
@@ -14,7 +13,6 @@ import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.impl.tcp.CleanableNetClient;
 import io.vertx.core.net.impl.tcp.NetClientImpl;
 import io.vertx.core.net.impl.tcp.NetServerImpl;
-import java.lang.reflect.Field;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +29,7 @@ public final class VertxTls {
     /** The connections that the server has accepted, and those that the client has made. */
     public static List<TlsConnection> connections(NetServer server, NetClient client) {
         List<TlsConnection> found = new ArrayList<>();
-        collect((ChannelGroup) read(NetServerImpl.class, "channelGroup", server), found);
+        collect(VertxBus.channels(server), found);
         Object unwrapped = client instanceof CleanableNetClient cleanable ? cleanable.unwrap() : client;
         if (unwrapped instanceof NetClientImpl open) {
             collect(open.channelGroup, found);
@@ -41,7 +39,7 @@ public final class VertxTls {
 
     /** @param vertx must be clustered */
     public static List<TlsConnection> busConnections(Vertx vertx) {
-        return connections(busServer(vertx), busClient(vertx));
+        return connections(VertxBus.server(vertx), VertxBus.client(vertx));
     }
 
     private static void collect(@Nullable ChannelGroup channels, List<TlsConnection> found) {
@@ -65,7 +63,8 @@ public final class VertxTls {
      * @param closed gets the address of each caller that is closed for that
      */
     public static void limitHandshakes(NetServer server, Consumer<SocketAddress> closed) {
-        Future<?> bound = (Future<?>) Objects.requireNonNull(read(NetServerImpl.class, "bindFuture", server));
+        Future<?> bound =
+                (Future<?>) Objects.requireNonNull(PrivateFields.read(NetServerImpl.class, "bindFuture", server));
         ((Channel) bound.result()).pipeline().addFirst(new HandshakeLimit(MAX_HANDSHAKES, closed));
     }
 
@@ -77,42 +76,9 @@ public final class VertxTls {
      */
     public static Future<?> secureBus(
             Vertx vertx, NetServerOptions server, NetClientOptions client, Handler<Throwable> refused) {
-        // The public setter refuses a server that listens.
-        Object initializer = Objects.requireNonNull(read(NetServerImpl.class, "initializer", busServer(vertx)));
-        try {
-            field(initializer.getClass(), "exceptionHandler").set(initializer, refused);
-        } catch (IllegalAccessException e) {
-            return Future.failedFuture(e);
-        }
+        PrivateFields.write("exceptionHandler", VertxBus.initializer(vertx), refused);
         return Future.all(
-                busServer(vertx).updateSSLOptions(server.getSslOptions(), true),
-                busClient(vertx).updateSSLOptions(client.getSslOptions(), true));
-    }
-
-    /** @param vertx must be clustered */
-    public static NetServer busServer(Vertx vertx) {
-        return (NetServer) Objects.requireNonNull(read(ClusteredEventBus.class, "server", vertx.eventBus()));
-    }
-
-    private static NetClient busClient(Vertx vertx) {
-        return (NetClient) Objects.requireNonNull(read(ClusteredEventBus.class, "client", vertx.eventBus()));
-    }
-
-    private static @Nullable Object read(Class<?> type, String name, Object owner) {
-        try {
-            return field(type, name).get(owner);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static Field field(Class<?> type, String name) {
-        try {
-            Field field = type.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("this version of Vert.x has no " + type.getName() + "." + name, e);
-        }
+                VertxBus.server(vertx).updateSSLOptions(server.getSslOptions(), true),
+                VertxBus.client(vertx).updateSSLOptions(client.getSslOptions(), true));
     }
 }

@@ -15,6 +15,7 @@ import java.util.Objects;
  * @param nodeId name of this node, letters, digits, {@code _}, {@code -} and {@code .}; its identity in every Raft
  *     group
  * @param clusterName checked on every message between nodes
+ * @param secretIds see {@link PeerGreeting}; empty if only the name identifies the cluster
  * @param host address to bind to
  * @param raftPort 0 for any free port
  * @param dataFolder each log gets a folder of its name in it
@@ -29,6 +30,7 @@ import java.util.Objects;
 public record LogNodeOptions(
         String nodeId,
         String clusterName,
+        List<String> secretIds,
         String host,
         int raftPort,
         Path dataFolder,
@@ -47,6 +49,7 @@ public record LogNodeOptions(
         if (server.isSsl() != client.isSsl() || server.isSsl() && server.getClientAuth() != ClientAuth.REQUIRED) {
             throw new IllegalArgumentException("TLS between nodes is for both sides, and both show a certificate");
         }
+        secretIds = List.copyOf(secretIds);
         peers = List.copyOf(peers);
     }
 
@@ -56,6 +59,7 @@ public record LogNodeOptions(
         return new LogNodeOptions(
                 nodeId,
                 clusterName,
+                List.of(),
                 host,
                 raftPort,
                 dataFolder,
@@ -69,12 +73,39 @@ public record LogNodeOptions(
 
     public LogNodeOptions withPeers(List<String> voters) {
         return new LogNodeOptions(
-                nodeId, clusterName, host, raftPort, dataFolder, settings, voters, server, client, replace, files);
+                nodeId,
+                clusterName,
+                secretIds,
+                host,
+                raftPort,
+                dataFolder,
+                settings,
+                voters,
+                server,
+                client,
+                replace,
+                files);
+    }
+
+    public LogNodeOptions withSecretIds(List<String> ids) {
+        return new LogNodeOptions(
+                nodeId, clusterName, ids, host, raftPort, dataFolder, settings, peers, server, client, replace, files);
     }
 
     public LogNodeOptions withFiles(FileLayer layer) {
         return new LogNodeOptions(
-                nodeId, clusterName, host, raftPort, dataFolder, settings, peers, server, client, replace, layer);
+                nodeId,
+                clusterName,
+                secretIds,
+                host,
+                raftPort,
+                dataFolder,
+                settings,
+                peers,
+                server,
+                client,
+                replace,
+                layer);
     }
 
     /**
@@ -83,11 +114,33 @@ public record LogNodeOptions(
      */
     public LogNodeOptions withTls(NetServerOptions serverTls, NetClientOptions clientTls) {
         return new LogNodeOptions(
-                nodeId, clusterName, host, raftPort, dataFolder, settings, peers, serverTls, clientTls, replace, files);
+                nodeId,
+                clusterName,
+                secretIds,
+                host,
+                raftPort,
+                dataFolder,
+                settings,
+                peers,
+                serverTls,
+                clientTls,
+                replace,
+                files);
     }
 
     public LogNodeOptions withReplace(boolean allowed) {
         return new LogNodeOptions(
-                nodeId, clusterName, host, raftPort, dataFolder, settings, peers, server, client, allowed, files);
+                nodeId,
+                clusterName,
+                secretIds,
+                host,
+                raftPort,
+                dataFolder,
+                settings,
+                peers,
+                server,
+                client,
+                allowed,
+                files);
     }
 }

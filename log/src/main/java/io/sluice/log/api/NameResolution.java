@@ -20,6 +20,11 @@ public final class NameResolution {
 
     private NameResolution() {}
 
+    /** Why a connection is closed whose address the node's name no longer has. */
+    public static String moved(String node) {
+        return "the name of node " + node + " has another address now";
+    }
+
     /** For each Vert.x that connects to other nodes. */
     public static AddressResolverOptions options() {
         try {

@@ -13,6 +13,7 @@ import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
 import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.LogStateMachine;
+import io.sluice.log.api.PeerGreeting;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.raft.MemberMessage.Question;
 import io.sluice.log.raft.ReplicaFile.Replica;
@@ -108,6 +109,7 @@ public final class RaftLogNode implements LogNode {
                 new NetClientOptions(options.client())
                         .setConnectTimeout(CONNECT_TIMEOUT_MS)
                         .setTcpUserTimeout(UNTAKEN_TIMEOUT_MS),
+                new PeerGreeting(options.clusterName(), options.nodeId(), options.secretIds()),
                 Peers.clusterId(options.clusterName()),
                 new ConcurrentHashMap<>(peers.addresses()),
                 options.settings().maxEntryBytes() + FRAME_OVERHEAD_BYTES,

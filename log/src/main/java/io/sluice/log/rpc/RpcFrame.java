@@ -15,6 +15,7 @@ import io.sluice.log.api.HandshakeFailure;
 import io.sluice.log.rpc.RpcRefusals.Reason;
 import io.sluice.vertxaccess.VertxSockets;
 import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,6 +102,10 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
             try {
                 reader.read(bytes);
             } catch (RefusedPeerException refused) {
+                if (reader.hasMetAnotherCluster()) {
+                    // The header of no cluster, so that the peer logs the cause too.
+                    socket.write(Buffer.buffer(new byte[HEADER_BYTES]));
+                }
                 refuse(socket, transport, refused);
             } catch (RuntimeException bad) {
                 refuse(socket, transport, new RefusedPeerException(Reason.FRAME, "a message can't be read: " + bad));

@@ -40,10 +40,15 @@ final class RpcFrameReader {
         }
     }
 
+    boolean hasMetAnotherCluster() {
+        return !header.isWritable() && header.getLong(Integer.BYTES) != clusterId;
+    }
+
     private int checkedRestBytes() {
         int length = header.getInt(0);
-        if (header.getLong(Integer.BYTES) != clusterId) {
-            throw new RefusedPeerException(Reason.FRAME, "the peer belongs to another cluster; check cluster.name");
+        if (hasMetAnotherCluster()) {
+            throw new RefusedPeerException(
+                    Reason.FRAME, "the peer belongs to another cluster; check cluster.name and cluster.nodes");
         }
         if (length < RpcFrame.FIXED_BYTES || length > maxFrameBytes) {
             throw new RefusedPeerException(

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.sluice.log.api.NameResolution;
+import io.sluice.log.api.PeerGreeting;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.net.NetClient;
@@ -19,6 +20,7 @@ import java.util.function.ToLongFunction;
  * <p>They have an event loop of their own. On one that serves clients, heartbeats would wait behind what clients send,
  * and a follower that hears none for a second elects another leader.
  *
+ * @param self what this node says of itself on each connection
  * @param clusterId of our cluster; messages of another one are refused
  * @param addresses where each node listens; Raft itself knows nodes by id only, so an address can change
  * @param maxFrameBytes largest message taken
@@ -27,6 +29,7 @@ import java.util.function.ToLongFunction;
 public record RpcTransport(
         Vertx vertx,
         NetClient client,
+        PeerGreeting self,
         long clusterId,
         Map<String, SocketAddress> addresses,
         int maxFrameBytes,
@@ -37,6 +40,7 @@ public record RpcTransport(
     /** Starts the event loop. @param options of connections to other nodes */
     public static RpcTransport open(
             NetClientOptions options,
+            PeerGreeting self,
             long clusterId,
             Map<String, SocketAddress> addresses,
             int maxFrameBytes,
@@ -46,7 +50,8 @@ public record RpcTransport(
                 .setEventLoopPoolSize(1)
                 .setAddressResolverOptions(NameResolution.options()));
         vertx.runOnContext(first -> Thread.currentThread().setName(LOOP));
-        return new RpcTransport(vertx, vertx.createNetClient(options), clusterId, addresses, maxFrameBytes, refusals);
+        return new RpcTransport(
+                vertx, vertx.createNetClient(options), self, clusterId, addresses, maxFrameBytes, refusals);
     }
 
     /** Ends the event loop with all connections. */

@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.sluice.log.api.HandshakeFailure;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -160,10 +161,11 @@ final class VertxRpcClient implements RpcClient {
     private void open(Endpoint endpoint, CompletableFuture<RpcConnection> opening) {
         RpcTransport shared = holder().transport();
         try {
+            SocketAddress address = shared.address(endpoint.getIp());
             shared.client()
-                    .connect(shared.address(endpoint.getIp()))
+                    .connect(address)
                     .onComplete(
-                            socket -> opened(shared, endpoint, opening, socket),
+                            socket -> opened(shared, endpoint, opening, socket, address.host()),
                             failure -> refused(shared, endpoint, opening, failure));
         } catch (RemotingException e) {
             failed(endpoint, opening, e);
@@ -171,7 +173,11 @@ final class VertxRpcClient implements RpcClient {
     }
 
     private void opened(
-            RpcTransport shared, Endpoint endpoint, CompletableFuture<RpcConnection> opening, NetSocket socket) {
+            RpcTransport shared,
+            Endpoint endpoint,
+            CompletableFuture<RpcConnection> opening,
+            NetSocket socket,
+            String host) {
         try {
             PeerIdentity.of(socket).mustBe(endpoint.getIp());
         } catch (RefusedPeerException stranger) {
@@ -179,7 +185,10 @@ final class VertxRpcClient implements RpcClient {
             failed(endpoint, opening, stranger);
             return;
         }
-        opening.complete(new RpcConnection(socket, shared, spare, () -> connections.remove(endpoint, opening)));
+        RpcConnection connection =
+                new RpcConnection(socket, shared, spare, () -> connections.remove(endpoint, opening));
+        RpcGreeting.send(connection, socket, shared, endpoint.getIp(), host);
+        opening.complete(connection);
         connected(shared, endpoint);
     }
 

@@ -161,15 +161,20 @@ public final class VertxRpcServer implements RpcServer {
             RpcFrame.refuse(socket, transport, stranger);
             return;
         }
-        SocketConnection connection = new SocketConnection(socket, new ConcurrentHashMap<>());
+        CallerCheck caller = new CallerCheck(socket, transport);
+        SocketConnection connection = new SocketConnection(socket, caller, new ConcurrentHashMap<>());
         Map<String, AppendEntriesRequest> heartbeats = new HashMap<>();
         newcomers.add(socket);
         RpcFrame.read(socket, transport, frame -> {
             peer.mustHaveSent(frame.message());
-            dispatch(connection, frame);
-            newcomers.remove(socket);
-            if (frame.message() instanceof AppendEntriesRequest append && isHeartbeat(append)) {
-                heartbeats.put(append.getGroupId(), append);
+            if (caller.admits(frame)) {
+                dispatch(connection, frame);
+                if (frame.message() instanceof AppendEntriesRequest append && isHeartbeat(append)) {
+                    heartbeats.put(append.getGroupId(), append);
+                }
+            }
+            if (!caller.isRefused()) {
+                newcomers.remove(socket);
             }
         });
         socket.closeHandler(none -> {
@@ -259,6 +264,7 @@ public final class VertxRpcServer implements RpcServer {
         @Override
         public void sendResponse(Object response) {
             var unused = new RpcFrame(clusterId, requestId, true, (Message) response).writeTo(connection.socket());
+            connection.caller().responded((Message) response);
         }
 
         @Override
@@ -273,7 +279,8 @@ public final class VertxRpcServer implements RpcServer {
     }
 
     /** A peer's connection with what JRaft remembers of it. */
-    private record SocketConnection(NetSocket socket, Map<String, Object> attributes) implements Connection {
+    private record SocketConnection(NetSocket socket, CallerCheck caller, Map<String, Object> attributes)
+            implements Connection {
         @Override
         public @Nullable Object getAttribute(String key) {
             return attributes.get(key);

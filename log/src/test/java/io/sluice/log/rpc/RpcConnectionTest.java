@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import io.sluice.log.api.PeerGreeting;
 import io.sluice.log.raft.NoMeters;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
@@ -12,6 +13,7 @@ import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,8 +22,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class RpcConnectionTest {
-    private final RpcTransport transport =
-            RpcTransport.open(new NetClientOptions(), 1, Map.of(), 1024, new RpcRefusals(new NoMeters()));
+    private final RpcTransport transport = RpcTransport.open(
+            new NetClientOptions(),
+            new PeerGreeting("sluice", "n1", List.of()),
+            1,
+            Map.of(),
+            1024,
+            new RpcRefusals(new NoMeters()));
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
 

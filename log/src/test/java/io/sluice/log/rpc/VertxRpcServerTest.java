@@ -13,10 +13,12 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
+import io.sluice.log.api.PeerGreeting;
 import io.sluice.log.raft.NoMeters;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.SocketAddress;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,7 +43,12 @@ final class VertxRpcServerTest {
             .build();
 
     private final RpcTransport transport = RpcTransport.open(
-            new NetClientOptions(), 1, new ConcurrentHashMap<>(), 1024, new RpcRefusals(new NoMeters()));
+            new NetClientOptions(),
+            new PeerGreeting("sluice", "n1", List.of()),
+            1,
+            new ConcurrentHashMap<>(),
+            1024,
+            new RpcRefusals(new NoMeters()));
 
     @AfterEach
     void stop() {

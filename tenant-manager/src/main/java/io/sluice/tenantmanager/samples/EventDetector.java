@@ -72,8 +72,11 @@ final class EventDetector {
             LOG.info("node {} answers again", node.id());
         }
         for (String ailment : node.ailments()) {
-            // The node logs it itself.
-            events.happened(Kind.NODE_UNHEALTHY, node.id(), "Node " + node.id() + " is unhealthy: " + ailment + ".");
+            // The node logs it itself. A start has an event of its own.
+            if (!ailment.equals(ClusterView.Node.NOT_SERVING)) {
+                events.happened(
+                        Kind.NODE_UNHEALTHY, node.id(), "Node " + node.id() + " is unhealthy: " + ailment + ".");
+            }
         }
         if (node.diskShort()) {
             happened(

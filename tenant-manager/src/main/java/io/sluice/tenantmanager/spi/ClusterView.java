@@ -77,6 +77,9 @@ public interface ClusterView {
             long freeDiskBytes,
             boolean diskShort,
             List<String> ailments) {
+        /** The ailment of a node that is starting or stopping. */
+        public static final String NOT_SERVING = "it is starting or stopping, and serves no clients";
+
         public Node(
                 String id, String tcp, String http, String ws, boolean alive, long freeDiskBytes, boolean diskShort) {
             this(id, tcp, http, ws, alive, freeDiskBytes, diskShort, List.of());

@@ -19,8 +19,8 @@ class NamedClusterIT {
     Path dir;
 
     @Test
-    @Timeout(300)
-    void nodesWithNamesOnIpv6FormOneClusterAlsoAfterAnAddressChanged() throws Exception {
+    @Timeout(480)
+    void nodesWithNamesOnIpv6FormOneClusterAlsoAfterAddressesChanged() throws Exception {
         int probe = run(List.of("sh", "-c", UNSHARE + " ip link && curl --version"));
         assumeTrue(probe == 0, "needs root on Linux, with iproute2 and curl installed: " + output());
         List<String> command = new ArrayList<>(List.of(UNSHARE.split(" ")));

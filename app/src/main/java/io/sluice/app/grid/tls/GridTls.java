@@ -1,17 +1,7 @@
 package io.sluice.app.grid.tls;
 
-import com.hazelcast.cluster.Address;
-import com.hazelcast.config.Config;
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.EndpointQualifier;
-import com.hazelcast.instance.impl.DefaultNodeContext;
-import com.hazelcast.instance.impl.DefaultNodeExtension;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
-import com.hazelcast.instance.impl.Node;
-import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
-import com.hazelcast.internal.server.ServerContext;
 import io.sluice.app.tls.ClusterTls;
 import io.sluice.log.api.HandshakeFailure;
 import io.sluice.vertxaccess.TlsConnection;
@@ -28,10 +18,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
- * Starts a member of the grid whose connections pass a {@link GridChannel} each.
+ * Passes each connection of a member of the grid through a {@link GridChannel}.
  *
  * <p><em>Invariants:</em> at most {@value #MAX_UNPROVEN} callers have not proven themselves yet, and none for longer
  * than a handshake may take. Safe for any thread.
@@ -64,49 +53,26 @@ public final class GridTls implements AutoCloseable {
         };
     }
 
-    /** Blocks until the member has joined the others, or has formed a grid of its own. Call it once. */
-    public HazelcastInstance startMember(Config config) {
+    /** Begins to watch the connections. Call it once, before the member starts. */
+    public void start() {
         tls.watch(this::connections);
         var unused = timer.scheduleWithFixedDelay(this::check, CHECK_EVERY_MS, CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
-        return HazelcastInstanceFactory.newHazelcastInstance(config, null, new DefaultNodeContext() {
-            @Override
-            public NodeExtension createNodeExtension(Node node) {
-                return new Extension(node);
-            }
-        });
     }
 
     /** Puts our decoder before Hazelcast's handlers, and our encoder after them. */
-    private final class Extension extends DefaultNodeExtension {
-        Extension(Node node) {
-            super(node);
-        }
-
-        @Override
-        public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(ServerContext server) {
-            Function<EndpointQualifier, ChannelInitializer> own = super.createChannelInitializerFn(server);
-            return qualifier -> channel -> {
-                GridChannel secured = new GridChannel(channel, tls, handshakes);
-                channel.inboundPipeline().addLast(new GridDecoder(secured));
-                own.apply(qualifier).initChannel(channel);
-                channel.outboundPipeline().addLast(new GridEncoder(secured));
-                opened(secured, channel, node);
-            };
-        }
+    public ChannelInitializer secure(ChannelInitializer own) {
+        return channel -> {
+            GridChannel secured = new GridChannel(channel, tls, handshakes);
+            channel.inboundPipeline().addLast(new GridDecoder(secured));
+            own.initChannel(channel);
+            channel.outboundPipeline().addLast(new GridEncoder(secured));
+            opened(secured, channel);
+        };
     }
 
-    private void opened(GridChannel secured, Channel channel, Node node) {
+    private void opened(GridChannel secured, Channel channel) {
         open.add(secured);
-        channel.addCloseListener(closed -> {
-            open.remove(secured);
-            // A member that joins waits for each address that it can connect to. It must not wait for a refused peer.
-            if (!secured.isProven()
-                    && channel.attributeMap().get(Address.class) instanceof Address dialled
-                    && channel.isClientMode()
-                    && !node.getClusterService().isJoined()) {
-                node.getJoiner().blacklist(dialled, false);
-            }
-        });
+        channel.addCloseListener(closed -> open.remove(secured));
         if (!channel.isClientMode()) {
             crowdedOutBy(secured).forEach(oldest -> oldest.refuse(HandshakeFailure.CROWDED));
         }

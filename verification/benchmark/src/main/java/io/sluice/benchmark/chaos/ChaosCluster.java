@@ -33,6 +33,7 @@ final class ChaosCluster implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Path folder;
+    private final NodeNames names;
     /** For a node that is added. */
     private final Place spare;
 
@@ -44,6 +45,10 @@ final class ChaosCluster implements AutoCloseable {
         this.diskNode = options.nodes() - 1;
         this.folder = data(options);
         options.faults().stream().filter(means::allow).forEach(possible::add);
+        this.names = new NodeNames(folder);
+        if (possible.contains(ChaosFault.SWAP_ADDRESSES)) {
+            names.publish(network().places().stream().map(Place::host).toList());
+        }
         String classPath = System.getProperty("sluice.node.classpath", System.getProperty("java.class.path"));
         LocalNodeSpec node =
                 FaultyDisks.under(new LocalNodeSpec(classPath, options.heap(), folder, List.of(), List.of()));
@@ -56,22 +61,27 @@ final class ChaosCluster implements AutoCloseable {
                 .withFlags(List.of("--groups-gateway-lost-ms", GRACE.nodeLostMs() + "ms"));
         List<Place> places = new ArrayList<>();
         for (int each = 0; each <= options.nodes(); each++) {
-            places.add(place(each));
+            places.add(place(each, each));
         }
         this.spare = places.remove(options.nodes());
         this.cluster = LocalCluster.start(spec.withPlaces(places), READY);
     }
 
-    private Place place(int node) throws IOException {
+    /** @param home the node whose network it has */
+    Place place(int node, int home) throws IOException {
         Place place =
-                means.network == null ? Place.LOOPBACK : means.network.places().get(node);
+                means.network == null ? Place.LOOPBACK : means.network.places().get(home);
         List<String> words = new ArrayList<>(place.prefix());
+        boolean isNamed = possible.contains(ChaosFault.SWAP_ADDRESSES);
+        if (isNamed) {
+            words.addAll(names.prefix());
+        }
         words.add("env");
         words.add(DiskOrder.VARIABLE + "=" + orderFile(node));
         if (means.clocks != null) {
             words.addAll(means.clocks.variables(node));
         }
-        return new Place(place.host(), words);
+        return new Place(place.host(), words, isNamed ? NodeNames.of(node) : place.host());
     }
 
     private Path orderFile(int node) {
@@ -183,6 +193,10 @@ final class ChaosCluster implements AutoCloseable {
             throw new IllegalStateException("no network of its own");
         }
         return network;
+    }
+
+    NodeNames names() {
+        return names;
     }
 
     SmallDisk disk() {

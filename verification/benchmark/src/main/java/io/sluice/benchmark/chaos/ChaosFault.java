@@ -31,6 +31,8 @@ public enum ChaosFault {
     KILL_MAJORITY,
     /** SIGSTOP of so many nodes that no majority is left. */
     FREEZE_MAJORITY,
+    /** A majority restarts at each other's addresses, and later at their own. The names follow 8 s late. */
+    SWAP_ADDRESSES,
     /** The connections of all clients to a node are aborted. */
     CUT_CLIENTS,
     /** Limits changed and a queue made by REST. */
@@ -138,7 +140,7 @@ public enum ChaosFault {
         return switch (this) {
             case FREEZE_NODE, FREEZE_LEADER, FREEZE_MAJORITY, CUT_BOTH, CUT_LEADER, CUT_IN, CUT_OUT, DISK_SLOW ->
                 5_000_000;
-            case DISK_LOW, DISK_FULL, DISK_DEAD -> HAND_OVER_US;
+            case DISK_LOW, DISK_FULL, DISK_DEAD, SWAP_ADDRESSES -> HAND_OVER_US;
             // No node could do better.
             case DISKS_LOW, DISKS_SLOW -> UNBOUNDED_US;
             default -> isPartial() ? HAND_OVER_US : 3_000_000;
@@ -150,7 +152,7 @@ public enum ChaosFault {
     }
 
     boolean needsNetwork() {
-        return (name().startsWith("CUT_") && this != CUT_CLIENTS) || this == DELAY;
+        return (name().startsWith("CUT_") && this != CUT_CLIENTS) || this == DELAY || this == SWAP_ADDRESSES;
     }
 
     boolean needsClock() {

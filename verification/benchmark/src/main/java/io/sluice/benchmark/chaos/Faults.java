@@ -67,6 +67,7 @@ final class Faults {
             case FREEZE_LEADER -> frozen(leader("shard-" + random.nextInt(2)));
             case KILL_MAJORITY -> majorityKilled();
             case FREEZE_MAJORITY -> majorityFrozen();
+            case SWAP_ADDRESSES -> new AddressSwap(ground, admin, judge).strike(majority());
             case CUT_CLIENTS -> clientsCut();
             case REST -> changed();
             case SWITCH_ENCRYPTION -> encryptionSwitched();

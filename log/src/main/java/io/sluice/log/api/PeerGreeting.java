@@ -1,0 +1,71 @@
+package io.sluice.log.api;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Who a node is. It says so first on each connection to another node, on the ports of Raft, the bus and the grid.
+ *
+ * <p>An address can pass to another node at any time, also to one of another cluster. Clusters often have the same name
+ * and the same node ids, so their secrets tell them apart. This guards against mistakes; TLS guards against attackers.
+ * Releases before format 7 neither send nor check a greeting. Immutable.
+ *
+ * @param secretIds ids of the keys of the cluster secret. Two nodes of a cluster have at least one in common
+ */
+public record PeerGreeting(String cluster, String node, List<String> secretIds) {
+    /** The called node, for a caller to which every node of the cluster is the same. */
+    public static final String ANY_NODE = "";
+
+    private static final int MAX_SHOWN_CHARS = 400;
+    private static final int FIELD_COUNT = 4;
+
+    public PeerGreeting {
+        secretIds = List.copyOf(secretIds);
+    }
+
+    /** Returns the text to send: one line for each field. A later release may add lines. */
+    public String to(String calledNode) {
+        return String.join("\n", calledNode, node, String.join(",", secretIds), shown(cluster));
+    }
+
+    /**
+     * Checks the greeting of another node.
+     *
+     * @return why this node refuses the connection, in words that fit the logs of both nodes; empty if it accepts it
+     */
+    public String refusal(String greeting) {
+        String[] fields = greeting.split("\n", FIELD_COUNT + 1);
+        if (fields.length < FIELD_COUNT) {
+            return "node " + node + " got a greeting that it cannot read";
+        }
+        String caller = shown(fields[1]);
+        String remedy = ". A name may still have its earlier address. If this lasts, check cluster.nodes";
+        if (!fields[3].equals(shown(cluster))) {
+            return "node %s of cluster \"%s\" has reached node %s of cluster \"%s\"%s and cluster.name"
+                    .formatted(caller, shown(fields[3]), node, cluster, remedy);
+        }
+        if (!fields[2].isEmpty()
+                && !secretIds.isEmpty()
+                && Collections.disjoint(secretIds, Arrays.asList(fields[2].split(",")))) {
+            return ("node %s has reached a node %s with another cluster secret%s. Nodes of one cluster need the same"
+                            + " file in cluster.secretKey")
+                    .formatted(caller, node, remedy);
+        }
+        return fields[0].equals(ANY_NODE) ? "" : misdirection("node " + caller, fields[0]);
+    }
+
+    /** As {@link #refusal}, for a caller that has named only the node that it has called. */
+    public String misdirection(String caller, String calledNode) {
+        return calledNode.equals(node)
+                ? ""
+                : "%s has called node %s, but has reached node %s. A name may still have its earlier address. If this"
+                                .formatted(caller, shown(calledNode), node)
+                        + " lasts, check cluster.nodes";
+    }
+
+    /** Makes the text of another node fit for one line of the log. */
+    public static String shown(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS)).replaceAll("\\p{Cc}", "?");
+    }
+}
