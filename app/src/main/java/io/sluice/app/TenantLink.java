@@ -178,6 +178,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     }
 
     @Override
+    public boolean hasApplied(long controlIndex) {
+        return directory.hasApplied(controlIndex);
+    }
+
+    @Override
     public Set<Long> groupsLeaving(int shard) {
         return directory.groupsLeaving(shard);
     }

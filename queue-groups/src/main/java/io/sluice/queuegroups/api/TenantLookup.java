@@ -93,6 +93,11 @@ public interface TenantLookup {
         return null;
     }
 
+    /** Returns whether this node has applied that entry of the control log. A move's id is the index of its entry. */
+    default boolean hasApplied(long controlIndex) {
+        return true;
+    }
+
     /** Returns the ids of the groups that are being moved out of a memory shard. */
     default Set<Long> groupsLeaving(int shard) {
         return Set.of();

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.MoveStatus;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardQuestion;
+import io.sluice.queuegroups.api.TenantLookup;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.bus.CommandBatch;
@@ -25,9 +26,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /**
  * Runs the in-memory queue groups of one shard for one term of its leader. It has the usual parts of a shard, on top of
@@ -53,9 +54,10 @@ final class MemoryShard {
 
     /**
      * The groups that an earlier memory shard may have moved to another shard. They accept no commands from clients
-     * until it is known whether they have moved.
+     * until it is known whether they have moved. Each has the index of the control entry that ordered its move, or 0 if
+     * this node had applied that entry.
      */
-    private final Set<Long> doubtful;
+    private final Map<Long, Long> doubtful = new HashMap<>();
 
     /** The last move of each group that is known not to be mixed with an earlier memory shard's. */
     private final Long2LongOpenHashMap checkedMoves = new Long2LongOpenHashMap();
@@ -63,7 +65,6 @@ final class MemoryShard {
     MemoryShard(ShardReplica home, long term, NodeParts node, Context context, Context deployer) {
         QueueGroupsEnvironment env = node.env();
         this.shard = ShardNumbers.memoryShard(home.shard());
-        this.doubtful = new HashSet<>(env.tenants().groupsLeaving(shard));
         long capacityBytes = Runtime.getRuntime().maxMemory()
                 / 100
                 * env.groups().memoryPercent()
@@ -89,7 +90,27 @@ final class MemoryShard {
         machine.onLeading(term);
         int version =
                 Math.max(FormatFeature.MEMORY_GROUPS.since(), env.tenants().clusterVersion());
-        this.defined = propose(new RaiseVersionCommand(version).forShard()).compose(raised -> definitions.copy());
+        this.defined = propose(new RaiseVersionCommand(version).forShard())
+                .compose(raised -> findDoubtful(home.machine()))
+                .compose(found -> definitions.copy());
+    }
+
+    /**
+     * This node's replica of the control shard may lag. A group that changes its storage moves to the home shard, whose
+     * log this leader has applied. So that log reveals such a move too.
+     */
+    private Future<?> findDoubtful(ShardStateMachine home) {
+        TenantLookup tenants = node.env().tenants();
+        return node.threads()
+                .leaders()
+                .executeBlocking(() -> home.read(now -> now.moves().inboundMoves()), false)
+                .andThen(read -> {
+                    if (read.succeeded()) {
+                        doubtful.putAll(read.result());
+                        doubtful.values().removeIf(tenants::hasApplied);
+                    }
+                    tenants.groupsLeaving(shard).forEach(group -> doubtful.putIfAbsent(group, 0L));
+                });
     }
 
     private Future<Void> propose(ShardCommand command) {
@@ -123,13 +144,15 @@ final class MemoryShard {
             // An outbox waits, a move is called off.
             boolean waits = define.command().type() == CommandType.FORWARD;
             message.fail((waits ? ErrorCode.UNAVAILABLE : ErrorCode.QUOTA_EXCEEDED).wire(), MemoryRoom.FULL);
+        } else if (body instanceof ShardAsk.Define define && isDoubtfulForward(define.command())) {
+            message.fail(ErrorCode.UNAVAILABLE.wire(), "the queue group may have moved to another shard; retry");
         } else if (body instanceof ShardAsk.Define define && define.command().type() == CommandType.LEAVE_GROUP) {
             // The machine refuses this if the group left an earlier memory shard. Then there is nothing to release.
             propose(define.command()).onComplete(left -> message.reply(0L), failure -> unavailable(message, failure));
         } else if (body instanceof CommandBatch batch) {
             // Gateways retransmit the dropped commands, as they do for a group that is frozen for a move.
             List<ShardCommand> others = batch.commands().stream()
-                    .filter(command -> !doubtful.contains(command.groupId()))
+                    .filter(command -> !doubtful.containsKey(command.groupId()))
                     .map(command ->
                             MemoryShardTransactions.confine(command, group -> isOnDisk(command.tenantId(), group)))
                     .toList();
@@ -140,6 +163,10 @@ final class MemoryShard {
         } else {
             parts.received(message);
         }
+    }
+
+    private boolean isDoubtfulForward(ShardCommand command) {
+        return command.type() == CommandType.FORWARD && doubtful.containsKey(command.groupId());
     }
 
     private boolean isOnDisk(long tenantId, long groupId) {
@@ -171,9 +198,10 @@ final class MemoryShard {
         parts.housekeeping();
         // A group must not be defined while it arrives.
         if (defined.isComplete() && machine.fixedFrom() == Long.MAX_VALUE) {
-            if (!doubtful.isEmpty()) {
-                doubtful.retainAll(node.env().tenants().groupsLeaving(shard));
-            }
+            TenantLookup tenants = node.env().tenants();
+            doubtful.entrySet()
+                    .removeIf(group -> tenants.hasApplied(group.getValue())
+                            && !tenants.groupsLeaving(shard).contains(group.getKey()));
             definitions.copy();
         }
     }

@@ -73,7 +73,9 @@ final class MemoryShardHost {
             message.reply(UsagePage.empty(query), BusCodecs.forAnswer(ShardQuestion.USAGE));
             return;
         }
-        MemoryShard serving = started();
+        // The machine learns late that it was replaced if its apply thread hangs, but the log knows at once. The memory
+        // shard stays until the term ends, because a leader that was only muted may continue.
+        MemoryShard serving = home.log().isLeader() ? started() : null;
         if (serving != null) {
             serving.received(message);
         } else if (message.body() instanceof CommandBatch batch) {

@@ -131,6 +131,11 @@ public interface Directory {
         return false;
     }
 
+    /** Whether this directory has all changes up to that entry of the control log. */
+    default boolean hasApplied(long controlIndex) {
+        return true;
+    }
+
     /** Ids of the groups that are being moved out of a shard or memory shard. */
     default Set<Long> groupsLeaving(int shard) {
         return Set.of();

@@ -113,6 +113,11 @@ public final class TenantDirectory implements Directory {
     }
 
     @Override
+    public boolean hasApplied(long controlIndex) {
+        return controlIndex <= completeIndex;
+    }
+
+    @Override
     public Set<Long> groupsLeaving(int shard) {
         return moves.stream()
                 .filter(move -> move.shard() == shard)

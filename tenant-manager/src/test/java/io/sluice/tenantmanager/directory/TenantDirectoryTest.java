@@ -162,6 +162,21 @@ class TenantDirectoryTest {
     }
 
     @Test
+    void aMoveCountsAsAppliedOnceItsGroupIsLeaving() {
+        apply(Commands.tenant("acme", Commands.group("orders")));
+        apply(new ControlCommand.ConfirmTasks(List.copyOf(state.tasks().keySet())));
+        directory.complete();
+        apply(new ControlCommand.MoveGroup("acme", "orders", 1, 3));
+        long moveId = state.tasks().values().iterator().next().controlIndex();
+        assertThat(directory.hasApplied(moveId)).isFalse();
+
+        directory.complete();
+
+        assertThat(directory.hasApplied(moveId)).isTrue();
+        assertThat(directory.groupsLeaving(0)).hasSize(1);
+    }
+
+    @Test
     void aGroupIsLeavingUntilTheEntryThatEndsItsMoveIsHere() {
         apply(Commands.tenant("acme", Commands.group("orders")));
         apply(new ControlCommand.ConfirmTasks(List.copyOf(state.tasks().keySet())));

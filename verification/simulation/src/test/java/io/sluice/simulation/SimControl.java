@@ -31,6 +31,9 @@ final class SimControl {
     private final World world;
     final List<SimGroup> groups = new ArrayList<>();
 
+    /** Whether nodes learn of no change, as if their replicas of the control shard lagged. */
+    boolean withholds;
+
     private long lastMoveId = 1_000;
     private int moved;
     private String last = "";
@@ -78,8 +81,9 @@ final class SimControl {
         if (!group.busy) {
             group.busy = true;
             group.leaves = group.shard;
+            group.moveId = ++lastMoveId;
             announce(group);
-            order(group, new MoveOrder(group.tenantId, group.id, ++lastMoveId, group.otherShard));
+            order(group, new MoveOrder(group.tenantId, group.id, group.moveId, group.otherShard));
         }
     }
 
@@ -107,6 +111,9 @@ final class SimControl {
     }
 
     void announce(SimGroup group) {
+        if (withholds) {
+            return;
+        }
         cluster.nodes().forEach(node -> world.after(world.drawNs(100, ANNOUNCE_MICROS), () -> node.learn(group)));
     }
 

@@ -30,6 +30,7 @@ final class SimDirectory implements Directory {
     private final Map<Long, TenantView> tenants = new HashMap<>();
     private final Map<Long, Known> groups = new LinkedHashMap<>();
     private long changeCount;
+    private long lastMoveId;
 
     private record Known(int shard, int leaves, GroupBlueprint blueprint) {}
 
@@ -41,6 +42,7 @@ final class SimDirectory implements Directory {
                 group.tenantId,
                 new TenantView(group.tenantId, group.tenant, "", false, 1, UNLIMITED, views, List.of()));
         groups.put(group.id, new Known(group.shard, group.leaves, group.blueprint()));
+        lastMoveId = Math.max(lastMoveId, group.moveId);
         changeCount++;
     }
 
@@ -141,6 +143,11 @@ final class SimDirectory implements Directory {
                     .filter(group -> group.shard == shard)
                     .map(Known::blueprint)
                     .toList();
+        }
+
+        @Override
+        public boolean hasApplied(long controlIndex) {
+            return controlIndex <= lastMoveId;
         }
 
         @Override

@@ -30,6 +30,8 @@ final class SimGroup {
     boolean busy;
     /** The shard that it is leaving, until another one has adopted it; else -1. */
     int leaves = -1;
+    /** The id of its last move, or 0. */
+    long moveId;
 
     /** The partitions that clients may use; 0 for all that are defined. */
     long readyPartitions;

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.move;
 
 import io.sluice.queuegroups.api.MoveStatus;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ public interface MoveQueries {
      * is the outcome of the last such move. Otherwise a held group is HELD or SEALED, whichever move holds it.
      */
     MoveStatus status(long groupId, long moveId);
+
+    /** Returns, by group id, the id of each move that is bringing a group here, or after which it is still here. */
+    Map<Long, Long> inboundMoves();
 
     /**
      * Plans the next messages to copy; see {@link CopyPlan#of}. The plan is empty if the group is not in this shard.

@@ -27,7 +27,9 @@ import io.sluice.queuegroups.machine.store.TenantLedger;
 import io.sluice.queuegroups.machine.store.UnreadablePageException;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +126,18 @@ public final class Moves implements MoveQueries {
             return MoveStatus.of(Stage.LEFT);
         }
         return MoveStatus.of(group == null || group.deleted() ? Stage.ABSENT : Stage.HERE);
+    }
+
+    @Override
+    public Map<Long, Long> inboundMoves() {
+        Map<Long, Long> moveIds = new LinkedHashMap<>();
+        ends.forEach((groupId, end) -> {
+            if (end.stage() == Stage.ADOPTED) {
+                moveIds.put(groupId, end.moveId());
+            }
+        });
+        incomingGroups.forEach((groupId, incoming) -> moveIds.put(groupId, incoming.moveId()));
+        return moveIds;
     }
 
     @Override
