@@ -153,6 +153,20 @@ groups:
         annotations:
           summary: "The grid of {{ $labels.instance }} lacks {{ $value }} of the running nodes: check the grid ports"
           runbook: operations/runbooks.md#tenant-x-is-slow
+      - alert: SluiceTimeProvisional
+        expr: max by (cluster, namespace, cluster_name) (sluice_cluster_time_provisional) == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "No majority of the clocks agrees, so scheduled messages may be late"
+          runbook: operations/alert-runbooks.md#a-clock-is-wrong
+      - alert: SluiceClockWrong
+        expr: min by (cluster, namespace, cluster_name, member) (abs(sluice_cluster_clock_offset_seconds)) > 60
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The clock of {{ $labels.member }} differs from the cluster's time by {{ $value }} s"
+          runbook: operations/alert-runbooks.md#a-clock-is-wrong
       - alert: SluiceCertificateExpires
         expr: sluice_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: ticket}

@@ -10,6 +10,9 @@ tests:
       - {series: 'sluice_dropped_total{tenant="new",reason="expired"}', values: _x5 1x40}
       - {series: 'sluice_dropped_total{tenant="new",reason="purged"}', values: _x5 1x40}
       - {series: 'sluice_grid_missing_nodes{instance="n1"}', values: 2x10 0x30}
+      - {series: 'sluice_cluster_time_provisional{member="n1"}', values: 1x10 0x30}
+      - {series: 'sluice_cluster_clock_offset_seconds{member="n1"}', values: -3600x10 0x30}
+      - {series: 'sluice_cluster_clock_offset_seconds{member="n2"}', values: 2x40}
       - {series: 'sluice_certificate_expiry_timestamp_seconds{use="gateway"}', values: 87600x40}
       - {series: 'sluice_certificate_expiry_timestamp_seconds{use="cluster"}', values: 9000000x40}
       - {series: 'sluice_heap_capacity_bytes{instance="n1"}', values: 100x40}
@@ -26,6 +29,8 @@ tests:
           - {labels: '{alertname="SluiceHeapFills"}', value: 1}
           - {labels: '{alertname="SluiceHeapNearlyFull",use="backlog"}', value: 1}
           - {labels: '{alertname="SluiceGridApart"}', value: 1}
+          - {labels: '{alertname="SluiceTimeProvisional"}', value: 1}
+          - {labels: '{alertname="SluiceClockWrong"}', value: 1}
           - {labels: '{alertname="SluiceCertificateExpires",use="gateway"}', value: 1}
       - expr: count by (alertname, tenant, use) (ALERTS{alertstate="firing"})
         eval_time: 35m

@@ -31,8 +31,8 @@ public final class OfflineShards {
 
     public OfflineShards(int count) {
         for (int shard = 0; shard < count; shard++) {
-            machines.add(
-                    new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("offline", () -> 0), System::nanoTime));
+            machines.add(new ShardStateMachine(
+                    MachineLimits.DEFAULT, new LogClock("offline", () -> 0, () -> 0), System::nanoTime));
         }
     }
 

@@ -8520,6 +8520,11 @@ components:
         zoneRisk:
           description: Why the loss of a zone might stop a log, with the remedy; or empty.
           type: string
+        timeProvisional:
+          description: >-
+            Whether the cluster's time is provisional, because no majority of the nodes' clocks has agreed since all
+            nodes were restarted. Scheduled messages may be late meanwhile.
+          type: boolean
         leaving:
           description: The node that is being removed, or empty.
           type: string
@@ -8612,6 +8617,12 @@ components:
             The release that the node last reported, such as `0.5.0`; null if it never reported one. All releases up to
             format 4 are `0.1.0`. Only in `/v1/cluster`.
           type: [string, "null"]
+        clockOffsetMs:
+          description: >-
+            How far the node's clock is ahead of the cluster's time; negative if it is behind, and null while the node
+            does not respond. Only in `/v1/cluster`.
+          type: ["integer", "null"]
+          format: int64
         ailments:
           description: >-
             The reasons why the node reports itself unhealthy, worst first. A node that is starting or stopping has one.

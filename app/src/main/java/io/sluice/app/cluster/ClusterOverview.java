@@ -9,6 +9,7 @@ import io.sluice.gateway.api.NodeEndpoints;
 import io.sluice.gatewaykafka.ReportedCluster;
 import io.sluice.gatewaykafka.spi.NodeBus;
 import io.sluice.gatewayrocketmq.spi.RocketCluster;
+import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -265,5 +266,16 @@ public final class ClusterOverview implements ClusterView {
     @Override
     public long nowMs() {
         return reports.clock().nowMs();
+    }
+
+    @Override
+    public boolean isTimeProvisional() {
+        return reports.clock().read().status() == ClusterClock.Status.PROVISIONAL;
+    }
+
+    @Override
+    public @Nullable Long clockOffsetMs(String node) {
+        ClusterClock clock = reports.clock();
+        return node.equals(self) ? clock.ownOffsetMs() : clock.offsetMs(node);
     }
 }

@@ -120,8 +120,7 @@ public final class ClusterReports implements NodeCount, AutoCloseable {
     private void received(Message<JsonObject> message) {
         NodeReport report = NodeReport.of(message.body());
         if (!report.node().equals(self)) {
-            clock.recordReading(
-                    report.node(), report.clock().wallMs(), report.clock().clusterMs());
+            clock.recordReading(report.node(), report.clock());
             take(report);
             if (report.vitals() != null) {
                 vitalsListener.accept(report.vitals());

@@ -2,6 +2,8 @@ package io.sluice.app.report;
 
 import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.log.api.health.Vitals;
+import io.sluice.queuegroups.api.ClusterClock;
+import io.sluice.queuegroups.api.ClusterClock.Status;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeReport(
         String node,
-        Clock clock,
+        ClusterClock.Reading clock,
         String tcp,
         String http,
         String ws,
@@ -58,9 +60,6 @@ public record NodeReport(
     public NodeReport {
         replicas = List.copyOf(replicas);
     }
-
-    /** @param wallMs its wall clock @param clusterMs the cluster's time, 0 where it does not know it yet */
-    record Clock(long wallMs, long clusterMs) {}
 
     /**
      * One log that the node holds.
@@ -154,7 +153,7 @@ public record NodeReport(
         JsonObject json = new JsonObject()
                 .put("node", node)
                 .put("wallMs", clock.wallMs())
-                .put("clusterMs", clock.clusterMs())
+                .put("clusterMs", clock.timeMs())
                 .put("tcp", tcp)
                 .put("http", http)
                 .put("ws", ws)
@@ -164,6 +163,9 @@ public record NodeReport(
                 .put("mostShards", mostShards)
                 .put("load", load == null ? null : loadToJson(load))
                 .put("replicas", array);
+        if (clock.status() != Status.UNREPORTED) {
+            json.put("timeConfirmed", clock.status() == Status.CONFIRMED);
+        }
         if (vitals != null) {
             json.put("vitals", vitals.toJson());
         }
@@ -193,7 +195,7 @@ public record NodeReport(
         JsonArray array = json.getJsonArray("replicas", new JsonArray());
         return new NodeReport(
                 json.getString("node", ""),
-                new Clock(json.getLong("wallMs", 0L), json.getLong("clusterMs", 0L)),
+                clockOf(json),
                 json.getString("tcp", ""),
                 json.getString("http", ""),
                 json.getString("ws", ""),
@@ -211,6 +213,12 @@ public record NodeReport(
                 AdminTokenJson.read(json.getJsonObject("adminTokens")),
                 certificateOf(json.getJsonObject("certificate")),
                 diskWaitsOf(json.getJsonObject("diskWaits", new JsonObject())));
+    }
+
+    private static ClusterClock.Reading clockOf(JsonObject json) {
+        Boolean confirmed = json.getBoolean("timeConfirmed");
+        Status status = confirmed == null ? Status.UNREPORTED : confirmed ? Status.CONFIRMED : Status.PROVISIONAL;
+        return new ClusterClock.Reading(json.getLong("wallMs", 0L), json.getLong("clusterMs", 0L), status);
     }
 
     private static JsonObject diskWaitsToJson(DiskWaits waits) {

@@ -112,7 +112,7 @@ public final class OwnReport {
         Endpoints bound = draining ? null : endpoints;
         return new NodeReport(
                 self,
-                new NodeReport.Clock(System.currentTimeMillis(), clock.nowMs()),
+                clock.read(),
                 bound == null ? "" : bound.tcp(),
                 bound == null ? "" : bound.http(),
                 bound == null ? "" : bound.ws(),

@@ -3,6 +3,7 @@ package io.sluice.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.AdvertisedAddresses;
+import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView.Load;
@@ -22,7 +23,7 @@ class GoldenReportTest {
         JsonObject golden =
                 new JsonObject(Files.readString(Path.of("src/test/resources/golden/report-" + format + ".json")));
         var replica = new NodeReport.Replica("shard-0", "m", "n2", true, 8, 9, 10, List.of("v"), List.of("l"));
-        var clock = new NodeReport.Clock(1, 2);
+        var clock = new ClusterClock.Reading(1, 2, ClusterClock.Status.UNREPORTED);
         Load load = new Load(5, 6, 7.5, Map.of("loop", 0.5));
         var report = new NodeReport(
                 "n1",
@@ -48,5 +49,17 @@ class GoldenReportTest {
         assertThat(new JsonObject(report.toJson().encode())).isEqualTo(golden);
         assertThat(NodeReport.of(golden)).isEqualTo(report);
         assertThat(report.release()).isEqualTo(release);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, CONFIRMED", "false, PROVISIONAL"})
+    void aReportOfFormat7SaysWhetherItsTimeIsConfirmed(boolean confirmed, ClusterClock.Status status) throws Exception {
+        JsonObject json = new JsonObject(Files.readString(Path.of("src/test/resources/golden/report-5.json")))
+                .put("timeConfirmed", confirmed);
+
+        NodeReport report = NodeReport.of(json);
+
+        assertThat(report.clock().status()).isEqualTo(status);
+        assertThat(new JsonObject(report.toJson().encode())).isEqualTo(json);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.log.api.LogStatus;
+import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.queuegroups.api.QueueGroups.ShardStatus;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
@@ -19,7 +20,7 @@ class LastReportsTest {
     private static NodeReport report(String node, boolean leads, long lastIndex) {
         NodeReport.Replica replica =
                 new NodeReport.Replica("shard-0", node, "", leads, lastIndex, lastIndex, 0, List.of(), List.of());
-        NodeReport.Clock clock = new NodeReport.Clock(1, 1);
+        var clock = new ClusterClock.Reading(1, 1, ClusterClock.Status.UNREPORTED);
         return new NodeReport(
                 node,
                 clock,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.metrics.MicrometerMeters;
+import io.sluice.queuegroups.api.ClusterClock;
 import io.sluice.queuegroups.api.DiskWaits;
 import io.sluice.tenantmanager.api.AdminTokenStatus;
 import io.sluice.tenantmanager.spi.ClusterView;
@@ -50,7 +51,7 @@ class LoadMeterTest {
         nowNs += 4 * SECOND_NS;
         NodeReport report = new NodeReport(
                 "n1",
-                new NodeReport.Clock(1, 1),
+                new ClusterClock.Reading(1, 1, ClusterClock.Status.UNREPORTED),
                 "",
                 "",
                 "",

@@ -31,6 +31,10 @@ export function cluster() {
     <details class="aside"><summary>What the terms mean</summary>
       <dl class="pairs terms">${TERMS.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}</dl></details>
     ${ui.loaded(use("cluster", 2_000), (data) => html`
+      ${data.timeProvisional
+        ? html`<p class="warn" role="status">The nodes' clocks disagree, so the cluster's time is provisional. Scheduled
+            messages may be late. Correct the wrong clock, or start the missing nodes.</p>`
+        : nothing}
       ${nodes(data)} <h2>Shards</h2> ${shards(data)}
       ${data.changing.length > 0
         ? html`<p role="status">Being moved to other nodes: ${data.changing.join(", ")}.</p>`
@@ -65,6 +69,10 @@ function state(node, leaving) {
   if (node.id === leaving) return html`<span class="warn">is being removed</span>`;
   if (node.ailments?.length) {
     return html`<strong class="bad">unhealthy</strong>${node.ailments.map((why) => html`<div>${why}</div>`)}`;
+  }
+  if (Math.abs(node.clockOffsetMs ?? 0) >= 60_000) {
+    return html`up<div class="warn">its clock is ${duration(Math.abs(node.clockOffsetMs))}
+      ${node.clockOffsetMs > 0 ? "ahead of" : "behind"} the cluster's time</div>`;
   }
   return node.alive ? "up" : html`<strong class="bad">does not respond</strong>`;
 }

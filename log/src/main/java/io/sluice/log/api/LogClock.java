@@ -1,6 +1,8 @@
 package io.sluice.log.api;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,33 +23,44 @@ public final class LogClock implements LongSupplier {
 
     private final String log;
     private final LongSupplier clusterMs;
-    private volatile Lead lead = new Lead(0, 0);
+    private final LongSupplier steadyNs;
+    private volatile @Nullable Lead lead;
     private boolean hasLed;
 
-    /** By how much the log was ahead of the cluster's time, and when. */
-    private record Lead(long byMs, long atMs) {
-        long byMs(long nowMs) {
-            return Math.max(0, byMs - (nowMs - atMs) / SLOWER_BY);
+    /**
+     * The time of an entry that was ahead of this clock, and when it was applied. It advances by the steady clock: a
+     * step of the cluster's time must use up the lead, and not carry the log beyond the true time.
+     */
+    private record Lead(long entryMs, long atNs) {
+        long timeMs(long nowNs) {
+            long elapsedNs = nowNs - atNs;
+            return entryMs + TimeUnit.NANOSECONDS.toMillis(elapsedNs - elapsedNs / SLOWER_BY);
         }
     }
 
-    /** @param log its name @param clusterMs the cluster's time, which never goes back; 0 while it is not known */
-    public LogClock(String log, LongSupplier clusterMs) {
+    /**
+     * @param log its name
+     * @param clusterMs the cluster's time, which may step forward but never goes back; 0 while it is not known
+     * @param steadyNs a clock that never jumps
+     */
+    public LogClock(String log, LongSupplier clusterMs, LongSupplier steadyNs) {
         this.log = log;
         this.clusterMs = clusterMs;
+        this.steadyNs = steadyNs;
     }
 
     @Override
     public long getAsLong() {
         long nowMs = clusterMs.getAsLong();
-        return nowMs + lead.byMs(nowMs);
+        Lead last = lead;
+        return last == null ? nowMs : Math.max(nowMs, last.timeMs(steadyNs.getAsLong()));
     }
 
     /** An entry of this time was applied, or a snapshot restored. */
     public void applied(long entryMs) {
-        long nowMs = clusterMs.getAsLong();
-        if (nowMs > 0 && entryMs > nowMs + lead.byMs(nowMs)) {
-            lead = new Lead(entryMs - nowMs, nowMs);
+        long nowMs = getAsLong();
+        if (nowMs > 0 && entryMs > nowMs) {
+            lead = new Lead(entryMs, steadyNs.getAsLong());
         }
     }
 

@@ -12,7 +12,10 @@ class LogClockTest {
     private static final long HOUR_MS = 3_600_000;
 
     private long clusterMs = 1_700_000_000_000L;
-    private final LogClock clock = new LogClock("shard-0", () -> clusterMs);
+    /** The sum of the steps of the cluster's time. */
+    private long steppedMs;
+
+    private final LogClock clock = new LogClock("shard-0", () -> clusterMs, this::steadyNs);
 
     @Test
     void isTheClustersTimeAfterEntriesOfThePast() {
@@ -45,6 +48,26 @@ class LogClockTest {
     }
 
     @Test
+    void stepOfTheClustersTimeUsesUpTheLead() {
+        long entryMs = clusterMs + HOUR_MS;
+        clock.applied(entryMs);
+
+        step(HOUR_MS / 2);
+        assertThat(clock.getAsLong()).isEqualTo(entryMs);
+        step(HOUR_MS);
+        assertThat(clock.getAsLong()).isEqualTo(clusterMs);
+    }
+
+    private void step(long ms) {
+        clusterMs += ms;
+        steppedMs += ms;
+    }
+
+    private long steadyNs() {
+        return (clusterMs - steppedMs) * 1_000_000;
+    }
+
+    @Test
     void entriesThatAreAppliedBeforeTheClustersTimeIsKnownDoNotCount() {
         long knownMs = clusterMs;
         clusterMs = 0;
@@ -56,7 +79,7 @@ class LogClockTest {
 
     @Test
     void replicaThatFollowedGoesOnWhereTheLeaderWas() {
-        LogClock leader = new LogClock("shard-0", () -> clusterMs);
+        LogClock leader = new LogClock("shard-0", () -> clusterMs, this::steadyNs);
         leader.applied(clusterMs + HOUR_MS);
         clusterMs += 10_000;
         clock.applied(leader.getAsLong());
@@ -73,7 +96,7 @@ class LogClockTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            LogClock started = new LogClock("shard-0", () -> clusterMs);
+            LogClock started = new LogClock("shard-0", () -> clusterMs, this::steadyNs);
             started.leading(lastEntryMs);
             started.leading(lastEntryMs);
         } finally {

@@ -69,7 +69,8 @@ final class MemoryShard {
                 / 100
                 * env.groups().memoryPercent()
                 / env.placement().shardCount();
-        LogClock clock = new LogClock(ShardReplica.name(shard), home.clock());
+        LogClock clock = new LogClock(
+                ShardReplica.name(shard), home.clock(), env.clocks().steadyNs());
         this.node = node;
         this.machine = new ShardStateMachine(
                 ShardReplica.limits(env), clock, env.clocks().steadyNs());

@@ -24,7 +24,8 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
 
     /** Opens and recovers the log; blocks. */
     static ShardReplica open(int shard, QueueGroupsEnvironment env) throws IOException {
-        LogClock clock = new LogClock(name(shard), env.clocks().clusterMs());
+        LogClock clock =
+                new LogClock(name(shard), env.clocks().clusterMs(), env.clocks().steadyNs());
         ShardStateMachine machine =
                 new ShardStateMachine(limits(env), clock, env.clocks().steadyNs());
         LogMembers founders =

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.queuegroups.api.ClusterClock.Reading;
+import io.sluice.queuegroups.api.ClusterClock.Status;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +58,7 @@ class ClusterClockTest {
         runFor(10_000);
         errorMs = DAY_MS;
         for (int second = 0; second < 60; second++) {
-            clock.recordReading("n2", trueMs, trueMs);
+            hear("n2", trueMs, trueMs);
             second();
         }
         assertThat(offMs()).isZero();
@@ -69,8 +71,8 @@ class ClusterClockTest {
             long beforeMs = clock.nowMs();
             errorMs = jumpMs;
             for (int second = 0; second < 100; second++) {
-                clock.recordReading("n2", trueMs + jumpMs, trueMs);
-                clock.recordReading("n3", trueMs, trueMs);
+                hear("n2", trueMs + jumpMs, trueMs);
+                hear("n3", trueMs, trueMs);
                 second();
                 assertThat(clock.nowMs() - beforeMs).isBetween(949L, 1_051L);
                 beforeMs = clock.nowMs();
@@ -85,8 +87,8 @@ class ClusterClockTest {
     @Test
     void nodeThatStartsTakesTheTimeOverFromOneThatRuns() {
         errorMs = -DAY_MS;
-        clock.recordReading("n3", trueMs - DAY_MS, 0);
-        clock.recordReading("n2", trueMs + DAY_MS, trueMs);
+        hear("n3", trueMs - DAY_MS, 0);
+        hear("n2", trueMs + DAY_MS, trueMs);
         trueMs += 700;
 
         assertThat(clock.begin(OTHERS, false)).isTrue();
@@ -97,9 +99,9 @@ class ClusterClockTest {
     @Test
     void clusterThatStartsTakesTheMedianOfAllItsClocks() {
         errorMs = 2 * HOUR_MS;
-        clock.recordReading("n2", trueMs, 0);
+        hear("n2", trueMs, 0);
         assertThat(clock.begin(OTHERS, false)).isFalse();
-        clock.recordReading("n3", trueMs - DAY_MS, 0);
+        hear("n3", trueMs - DAY_MS, 0);
 
         assertThat(clock.begin(OTHERS, false)).isTrue();
 
@@ -113,7 +115,7 @@ class ClusterClockTest {
         assertThat(clock.begin(OTHERS, true)).isFalse();
         assertThat(clock.nowMs()).isZero();
 
-        clock.recordReading("n2", trueMs, 0);
+        hear("n2", trueMs, 0);
         assertThat(clock.begin(OTHERS, true)).isTrue();
         assertThat(offMs()).isZero();
     }
@@ -122,26 +124,31 @@ class ClusterClockTest {
     void clockOfANodeThatIsGoneCountsNoMore() {
         begin();
         runFor(10_000);
-        clock.recordReading("n2", trueMs + DAY_MS, trueMs);
-        clock.recordReading("n3", trueMs + DAY_MS, trueMs);
+        hear("n2", trueMs + DAY_MS, trueMs);
+        hear("n3", trueMs + DAY_MS, trueMs);
         for (int second = 0; second < 60; second++) {
             second();
         }
         assertThat(offMs()).isZero();
     }
 
+    /** A node that has a time says that it is confirmed. */
+    private void hear(String node, long wallMs, long timeMs) {
+        clock.recordReading(node, new Reading(wallMs, timeMs, timeMs > 0 ? Status.CONFIRMED : Status.PROVISIONAL));
+    }
+
     private void begin() {
         errorMs = 0;
-        clock.recordReading("n2", trueMs, trueMs);
-        clock.recordReading("n3", trueMs, trueMs);
+        hear("n2", trueMs, trueMs);
+        hear("n3", trueMs, trueMs);
         assertThat(clock.begin(OTHERS, false)).isTrue();
     }
 
     /** The others' clocks are right. */
     private void runFor(long ms) {
         for (long leftMs = ms; leftMs > 0; leftMs -= 1_000) {
-            clock.recordReading("n2", trueMs, trueMs);
-            clock.recordReading("n3", trueMs, trueMs);
+            hear("n2", trueMs, trueMs);
+            hear("n3", trueMs, trueMs);
             second();
         }
     }

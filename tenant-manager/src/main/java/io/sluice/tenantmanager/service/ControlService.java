@@ -88,7 +88,7 @@ public final class ControlService implements AutoCloseable {
     private ControlService(TenantManagerEnvironment parts, String node, @Nullable LogMembers members)
             throws IOException {
         this.vertx = parts.vertx();
-        this.clock = new LogClock(LOG_NAME, parts.cluster()::nowMs);
+        this.clock = new LogClock(LOG_NAME, parts.cluster()::nowMs, System::nanoTime);
         this.secrets = new SigningSecrets(parts.keys());
         this.directory = new TenantDirectory(state, secrets, this::nowMs);
         this.waiters = new TaskWaiters(state, directory);

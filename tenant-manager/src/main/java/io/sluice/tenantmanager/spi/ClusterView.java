@@ -53,11 +53,21 @@ public interface ClusterView {
     }
 
     /**
-     * The cluster's time in ms since 1970: unlike a node's wall clock it does not jump. Whatever is decided by time
-     * goes by it.
+     * The cluster's time in ms since 1970. It never goes back, and steps forward only while it is provisional. Whatever
+     * is decided by time goes by it.
      */
     default long nowMs() {
         return System.currentTimeMillis();
+    }
+
+    /** Whether the cluster's time still waits for a majority of the wall clocks to agree. */
+    default boolean isTimeProvisional() {
+        return false;
+    }
+
+    /** How far a node's wall clock is ahead of the cluster's time; null while the node does not report. */
+    default @Nullable Long clockOffsetMs(String node) {
+        return null;
     }
 
     /**

@@ -25,6 +25,11 @@ public final class OneNode implements ClusterView {
         return timeKnown ? System.currentTimeMillis() + aheadMs : 0;
     }
 
+    @Override
+    public Long clockOffsetMs(String node) {
+        return -7L;
+    }
+
     /** Whether an answer about a tenant, which names the node, was ever built on an event loop. */
     public boolean askedOnEventLoop() {
         return askedOnEventLoop;

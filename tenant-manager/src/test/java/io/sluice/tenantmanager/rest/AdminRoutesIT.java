@@ -418,7 +418,11 @@ class AdminRoutesIT {
         assertThat(usage.getJsonObject("queues").getLong("used")).isEqualTo(2);
         assertThat(usage.getJsonObject("publish.messagesPerSecond").getLong("tokensLeft"))
                 .isEqualTo(1_000);
-        assertThat(server.get("/cluster").json().getJsonArray("shards")).hasSize(1);
+        JsonObject cluster = server.get("/cluster").json();
+        assertThat(cluster.getJsonArray("shards")).hasSize(1);
+        assertThat(cluster.getBoolean("timeProvisional")).isFalse();
+        assertThat(cluster.getJsonArray("nodes").getJsonObject(0).getLong("clockOffsetMs"))
+                .isEqualTo(-7);
         Answer description = server.send("GET", "/openapi.yaml", null, null);
         assertThat(description.raw().body()).startsWith("openapi: 3.1.0").contains("application/problem+json");
         assertThat(server.send("HEAD", "/openapi.yaml", null, null).status()).isEqualTo(200);

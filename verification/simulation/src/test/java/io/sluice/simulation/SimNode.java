@@ -50,7 +50,7 @@ final class SimNode {
     private SilentMeters meters = new SilentMeters();
     private int boot;
     private ClusterClock clock;
-    /** Whether a running node has told it the time since its start. Otherwise it begins by wall clocks. */
+    /** Whether a node has told it a confirmed time since its start. Otherwise it begins by wall clocks. */
     private boolean heardTime;
     /** What its wall clock is off by. */
     long clockErrorMs;
@@ -127,29 +127,37 @@ final class SimNode {
         return cluster.world.nowMs() + clockErrorMs;
     }
 
+    private boolean isTimeWrong() {
+        return Math.abs(clock.nowMs() - cluster.world.nowMs()) > 500;
+    }
+
     private long steadyMs() {
         return cluster.world.nowNs() / World.MILLI_NS;
     }
 
     /** As nodes report to each other. */
     private void tellTime(Process mine) {
+        long beforeMs = clock.nowMs();
         clock.adjust();
-        long toldWallMs = wallMs();
-        long toldMs = clock.nowMs();
+        ClusterClock.Reading told = clock.read();
+        if (told.timeMs() != beforeMs && isTimeWrong()) {
+            cluster.world.note(id + " steps to a wrong time");
+            cluster.history.times.timeLost();
+        }
         for (SimNode other : cluster.nodes()) {
             if (other != this) {
-                cluster.network.carry("bus", id, other.id, () -> other.hear(id, toldWallMs, toldMs));
+                cluster.network.carry("bus", id, other.id, () -> other.hear(id, told));
             }
         }
         mine.after(ClusterClock.ADJUST_EVERY_MS * World.MILLI_NS, () -> tellTime(mine));
     }
 
-    private void hear(String node, long nodeWallMs, long nodeMs) {
+    private void hear(String node, ClusterClock.Reading reading) {
         ClusterClock mine = clock;
         if (process != null) {
             process.after(0, () -> {
-                heardTime |= nodeMs > 0;
-                mine.recordReading(node, nodeWallMs, nodeMs);
+                heardTime |= reading.status() == ClusterClock.Status.CONFIRMED;
+                mine.recordReading(node, reading);
             });
         }
     }
@@ -157,7 +165,7 @@ final class SimNode {
     private void afterTime(Process started, long patientUntilMs, Runnable next) {
         List<String> others = IDS.stream().filter(other -> !other.equals(id)).toList();
         if (clock.begin(others, cluster.world.nowMs() > patientUntilMs)) {
-            if (Math.abs(clock.nowMs() - cluster.world.nowMs()) > 500 && !heardTime) {
+            if (isTimeWrong() && !heardTime) {
                 cluster.world.note(id + " begins with a wrong time");
                 cluster.history.times.timeLost();
             }

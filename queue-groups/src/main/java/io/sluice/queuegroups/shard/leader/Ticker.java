@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 final class Ticker {
     /** The machine's due time may be early: without a pause ticks would chase each other. */
     private static final long MIN_PAUSE_MS = 5;
-    /** Longest timer: later than this is looked at again then. */
-    private static final long MAX_TIMER_MS = 60_000;
+    /** The longest timer. The shard's time may step forward while a timer runs, which delays a tick by up to this. */
+    private static final long MAX_TIMER_MS = 1_000;
 
     private static final ShardCommand TICK = new TickCommand().forShard();
 

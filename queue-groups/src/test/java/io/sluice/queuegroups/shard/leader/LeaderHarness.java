@@ -90,7 +90,7 @@ final class LeaderHarness implements AutoCloseable {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());
-        LogClock clock = new LogClock("shard-0", System::currentTimeMillis);
+        LogClock clock = new LogClock("shard-0", System::currentTimeMillis, System::nanoTime);
         machine = new ShardStateMachine(
                 MachineLimits.DEFAULT, clock, () -> applyClockNs.addAndGet(applyNs), applyClockNs::get);
         machine.attach(new Gatherer(), new Nobody());

@@ -161,6 +161,6 @@ class StateHashesTest {
     }
 
     private static ShardStateMachine machine() {
-        return new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0), () -> 0);
+        return new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0, () -> 0), () -> 0);
     }
 }

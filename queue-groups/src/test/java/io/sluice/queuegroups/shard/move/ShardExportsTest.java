@@ -47,7 +47,7 @@ class ShardExportsTest {
             }
         };
         var here = new GroupMover.Here(0, vertx.getOrCreateContext(), null, null, null, null, 1 << 20, () -> 0);
-        var machine = new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0), () -> 0);
+        var machine = new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0, () -> 0), () -> 0);
         machines.add(machine);
         return new ShardExports(here, machine, tenants, id -> heap.heldBytes(id, HeapUse.BACKLOG) / 2, MB);
     }

@@ -54,7 +54,7 @@ class MemoryShardLogSimulationTest {
     private static final long ORIGIN = new Origin(1, 1, 0).pack();
 
     private final ShardStateMachine machine =
-            new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("memory", () -> 1), () -> 0);
+            new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("memory", () -> 1, () -> 0), () -> 0);
     private final MemoryShardLog log = new MemoryShardLog(
             "memory",
             machine,

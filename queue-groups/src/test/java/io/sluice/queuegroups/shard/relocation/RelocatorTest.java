@@ -40,7 +40,7 @@ final class RelocatorTest {
 
     @Test
     void takesNoSnapshotUntilAReplicaHasCaughtUp(Vertx vertx) {
-        var machine = new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0), () -> 0);
+        var machine = new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0, () -> 0), () -> 0);
         var relocator = new Relocator(
                 vertx.getOrCreateContext(),
                 tenDeadSegments,

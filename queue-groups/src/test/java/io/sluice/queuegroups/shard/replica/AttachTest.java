@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** A log may elect a leader before the other parts of its shard exist. */
 final class AttachTest implements ShardStateMachine.EffectSink, ShardStateMachine.Leadership {
     private final ShardStateMachine machine =
-            new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0), () -> 0);
+            new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0, () -> 0), () -> 0);
     private boolean leads;
 
     @Test

@@ -24,7 +24,7 @@ class UnreadableCommandTest {
             new SubscribeCommand(1, 2, 3, new SubscriptionSpec("", "", false), "key").from(1, 7, 3, 4);
 
     private final ShardStateMachine replica =
-            new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0), () -> 0);
+            new ShardStateMachine(MachineLimits.DEFAULT, new LogClock("shard-0", () -> 0, () -> 0), () -> 0);
 
     private static ShardCommand subscribe(int flags, int moreBytes) {
         ByteBuffer head = ByteBuffer.allocate(SUBSCRIBE.head().remaining() + 1);

@@ -93,7 +93,8 @@ public final class OperatorHandlers {
                                 cluster.nodes(),
                                 node -> nodeWithLoad(node)
                                         .put("zone", zones.of(node.id()))
-                                        .put("version", cluster.version(node.id()))))
+                                        .put("version", cluster.version(node.id()))
+                                        .put("clockOffsetMs", cluster.clockOffsetMs(node.id()))))
                 .put("shards", Views.array(cluster.shards(), this::shardWithLoad))
                 .put("changing", new JsonArray(state.cluster().changing()))
                 .put(
@@ -101,6 +102,7 @@ public final class OperatorHandlers {
                         survey.finding()
                                 .map(found -> found.title() + ". " + found.detail())
                                 .orElse(""))
+                .put("timeProvisional", cluster.isTimeProvisional())
                 .put("leaving", state.cluster().leaving())
                 .put("adminTokens", AdminTokenViews.of(cluster));
         request.answer(200, CertificateHandlers.addTo(view, state, cluster));

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The series of the cluster's members and leaders, as one node sees them. Prometheus has no series for a node that its
- * service discovery no longer lists, so the alerts learn from the other nodes which nodes should exist.
+ * The series of the cluster's members, leaders and clocks, as one node sees them. Prometheus has no series for a node
+ * that its service discovery no longer lists, so the alerts learn from the other nodes which nodes should exist.
  */
 public final class ClusterSeries {
     private final Meters meters;
@@ -32,6 +32,14 @@ public final class ClusterSeries {
                 () -> cluster.shards().stream()
                         .map(shard ->
                                 series.row("log", shard.name(), !shard.leader().isEmpty())));
+        series.show(
+                new Meters.Column("sluice_cluster_time_provisional", "1 until a majority of the clocks has agreed"),
+                () -> Stream.of(series.row("member", self, cluster.isTimeProvisional())));
+        series.show(
+                new Meters.Column("sluice_cluster_clock_offset_seconds", "The member's clock minus the cluster's time"),
+                () -> cluster.nodes().stream()
+                        .flatMap(node -> Stream.ofNullable(cluster.clockOffsetMs(node.id()))
+                                .map(offsetMs -> series.row("member", node.id(), offsetMs / 1_000.0))));
     }
 
     private void show(Meters.Column column, Supplier<Stream<Meters.Row>> rows) {
@@ -39,6 +47,10 @@ public final class ClusterSeries {
     }
 
     private Meters.Row row(String label, String name, boolean holds) {
-        return new Meters.Row(List.of("cluster_name", clusterName, label, name), List.of(holds ? 1.0 : 0.0));
+        return row(label, name, holds ? 1.0 : 0.0);
+    }
+
+    private Meters.Row row(String label, String name, double value) {
+        return new Meters.Row(List.of("cluster_name", clusterName, label, name), List.of(value));
     }
 }
