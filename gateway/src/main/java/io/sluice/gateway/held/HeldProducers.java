@@ -107,6 +107,7 @@ public final class HeldProducers implements HeldPublishers {
             publisher.gather(publish, share);
         }
         if (known == null) {
+            publishers.put(producer, publisher);
             open(publisher, null, false);
         }
     }
@@ -178,14 +179,20 @@ public final class HeldProducers implements HeldPublishers {
         if (before != null) {
             before.reopened();
         }
-        open(new HeldPublisher(this, producer, connection, responses), id, true);
+        HeldPublisher publisher = new HeldPublisher(this, producer, connection, responses);
+        publishers.put(producer, publisher);
+        open(publisher, id, true);
         return null;
+    }
+
+    /** Opens another producer for a publisher without a name. */
+    void renew(HeldPublisher publisher) {
+        turn.atEnd(() -> open(publisher, null, false));
     }
 
     /** @param id of the request to open it @param asked whether there was one, rather than a publish */
     private void open(HeldPublisher publisher, @Nullable Object id, boolean asked) {
         ProducerName name = publisher.name;
-        publishers.put(name, publisher);
         ClientProducer.OpenRequest wish =
                 new ClientProducer.OpenRequest(name.group(), name.name(), false, !name.isNamed());
         connection.ask(session -> session.openProducer(wish, publisher)).onComplete(outcome -> {

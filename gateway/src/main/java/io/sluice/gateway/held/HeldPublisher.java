@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client that names its producer numbers its publishes itself. Whether a number is due, was used before or leaves
  * a gap is for the session to say: a publish out of line only waits here until nothing is under way.
- * <em>Confined to:</em> the connection's event loop.
+ *
+ * <p>A client without a producer name cannot open its producer again. So if the shard may have closed that producer,
+ * new publishes wait until all earlier ones have their outcomes, and then go through a new producer. A publish that was
+ * sent is never sent through another producer, since the shard could not recognize a duplicate.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
  */
 final class HeldPublisher implements ClientProducer.Listener {
     /** What the session may be sent beyond the credit of publishes that rather want to be rejected than to wait. */
@@ -45,7 +50,7 @@ final class HeldPublisher implements ClientProducer.Listener {
     private final Runnable pump = this::pump;
     private final Predicate<Held> withinRules = this::isWithinRules;
     private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
-    private final long createdNs;
+    private long openingSinceNs;
 
     /** Their publishes must have outcomes before this one sends more. */
     private List<HeldPublisher> earlier = List.of();
@@ -70,7 +75,7 @@ final class HeldPublisher implements ClientProducer.Listener {
         this.owner = owner;
         this.connection = connection;
         this.responses = responses;
-        this.createdNs = owner.nowNs();
+        this.openingSinceNs = owner.nowNs();
     }
 
     /** @param share of its client, if it came through a {@link io.sluice.gateway.spi.BatchSender} */
@@ -157,6 +162,26 @@ final class HeldPublisher implements ClientProducer.Listener {
         return producer != null;
     }
 
+    /** Whether only credit and rates can hold a publish back. */
+    private boolean isReady() {
+        return isOpen() && earlier.isEmpty() && !needsRenewal();
+    }
+
+    private boolean needsRenewal() {
+        return producer != null && !name.isNamed() && producer.mayBeLost();
+    }
+
+    /** Whether publishes wait, and a new producer would not take them past one with an unknown outcome. */
+    private boolean canRenew() {
+        return !name.isNamed() && unconfirmed.isEmpty() && !held.isEmpty();
+    }
+
+    private void renew() {
+        producer = null;
+        openingSinceNs = owner.nowNs();
+        owner.renew(this);
+    }
+
     void submit(HeldPublish publish) {
         boolean numbered = publish.sequence() != 0;
         Held one = new Held(publish, 0, null);
@@ -165,9 +190,12 @@ final class HeldPublisher implements ClientProducer.Listener {
         } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
             // The other half is for queues without a rate.
             reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
-        } else if ((!isOpen() || !earlier.isEmpty() || numbered || !publish.reject()) && owner.hold(publish)) {
+        } else if ((!isReady() || numbered || !publish.reject()) && owner.hold(publish)) {
             held.add(new Held(publish, owner.nowNs(), null));
             held.sort(connection.publishRules() != null);
+            if (needsRenewal()) {
+                pumpLater();
+            }
         } else if (numbered) {
             // It may be stored already, and its number stays free if it is not.
             String full = owner.maxHeldBytes() + " bytes of this connection's publishes wait already: publish seq "
@@ -189,7 +217,7 @@ final class HeldPublisher implements ClientProducer.Listener {
         long next = open.nextSequence();
         boolean inLine = sequence == 0 || sequence >= next && sequence <= Math.max(next, firstNewSequence);
         long max = open.room() + (publish.reject() ? OVERDRAFT : 0);
-        return earlier.isEmpty() && (unconfirmed.isEmpty() && open.room() > 0 || inLine && publish.cost() <= max);
+        return isReady() && (unconfirmed.isEmpty() && open.room() > 0 || inLine && publish.cost() <= max);
     }
 
     void opened(ClientProducer opened) {
@@ -220,6 +248,11 @@ final class HeldPublisher implements ClientProducer.Listener {
                 return;
             }
             send(release(held.remove()));
+        }
+        if (canRenew() && needsRenewal()) {
+            ClientProducer doubted = Objects.requireNonNull(producer);
+            renew();
+            doubted.close(true);
         }
         closeWhenSent();
     }
@@ -377,24 +410,30 @@ final class HeldPublisher implements ClientProducer.Listener {
         return refusal.code.retryable()
                 && first != null
                 && first.share != null
-                && owner.nowNs() - createdNs < OPEN_PATIENCE_NS;
+                && owner.nowNs() - openingSinceNs < OPEN_PATIENCE_NS;
     }
 
     @Override
     public void closed(Refusal why) {
-        owner.closed(this, why);
-        end(why);
+        if (isOpen() && why.code == ErrorCode.UNAVAILABLE && canRenew()) {
+            renew();
+        } else {
+            owner.closed(this, why);
+            end(why);
+        }
     }
 
     /** The producer is gone. Messages without an outcome may be stored or not. */
     void end(Refusal why) {
         producer = null;
         stopWaiting();
-        Refusal unknown =
-                Refusal.of(ErrorCode.UNAVAILABLE, why.reason + "; whether the message was stored is not known");
+        String remedy = name.isNamed() ? "" : ": publish it again, unless a duplicate would do harm";
+        Refusal unknown = Refusal.of(
+                ErrorCode.UNAVAILABLE, why.reason + "; whether the message was stored is not known" + remedy);
         unconfirmed.values().forEach(one -> reject(one, unknown));
         unconfirmed.clear();
-        rejectHeld(Refusal.of(ErrorCode.UNAVAILABLE, why.reason));
+        String unsent = name.isNamed() ? "" : "; the message was not stored: publish it again";
+        rejectHeld(Refusal.of(ErrorCode.UNAVAILABLE, why.reason + unsent));
     }
 
     void rejectHeld(Refusal refusal) {

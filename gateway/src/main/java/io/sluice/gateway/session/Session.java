@@ -352,10 +352,10 @@ final class Session implements Operations {
      * would otherwise learn of the loss only when a request fails. Merged consumers are not closed here.
      */
     void onMemoryShardLost(int memoryShard) {
-        String reason = "the queue group is in memory, and lost its messages with its leader; open it again";
+        String reason = "the queue group is in memory, and lost its messages with its leader";
         scope.sessionStates.onMemoryShardLost(memoryShard, reason);
         producing.onMemoryShardLost(memoryShard, reason);
-        consuming.onMemoryShardLost(memoryShard, reason);
+        consuming.onMemoryShardLost(memoryShard, reason + "; subscribe again");
     }
 
     /**

@@ -35,6 +35,7 @@ public final class ShardLink {
     private final Routes routes;
     private final DelayedAcks delayedAcks;
     private final Int2ObjectOpenHashMap<Sharing> sharing = new Int2ObjectOpenHashMap<>();
+    private final ContactLapses lapses;
     private IntConsumer memoryLost = shard -> {};
 
     /**
@@ -51,6 +52,7 @@ public final class ShardLink {
         port.onReply(senders::offerReply);
         this.consumerProbe = new ConsumerProbe(port::ask);
         this.routes = new Routes(directory, retransmissions);
+        this.lapses = new ContactLapses(timers::nowNs, router.gatewayLostMs());
         this.delayedAcks = new DelayedAcks(timers);
         timers.after(RetransmissionQueue.SWEEP_MS, this::sweep);
     }
@@ -59,6 +61,7 @@ public final class ShardLink {
         if (events.size() == 1 && events.get(0) instanceof ShardEvent.LeaderChanged changed) {
             retransmissions.leaderChanged(changed.shard());
         } else if (events.size() == 1 && events.get(0) instanceof ShardEvent.ContactRegained regained) {
+            lapses.regained(regained.shard());
             retransmissions.leaderChanged(regained.shard());
             consumerProbe.askAll(regained.shard());
         } else if (events.size() == 1 && events.get(0) instanceof ShardEvent.SharingChanged changed) {
@@ -72,6 +75,7 @@ public final class ShardLink {
 
     private void sweep() {
         timers.after(RetransmissionQueue.SWEEP_MS, this::sweep);
+        lapses.running();
         retransmissions.sweep();
         consumerProbe.sweep();
     }
@@ -126,6 +130,11 @@ public final class ShardLink {
     /** Returns the silence after which the shards give this gateway up. */
     int gatewayLostMs() {
         return router.gatewayLostMs();
+    }
+
+    /** Returns a number that changes whenever the shard may have given this gateway up. */
+    public int lapseCount(int shard) {
+        return lapses.count(shard);
     }
 
     public Timers timers() {

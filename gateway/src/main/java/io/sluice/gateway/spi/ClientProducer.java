@@ -42,6 +42,14 @@ public interface ClientProducer {
     /** Whether publishes over a rate are rejected, by its wish or by the plan. */
     boolean rejectsOverRate();
 
+    /**
+     * Returns whether the shard may have closed the producer unnoticed, for example during a freeze of this node. The
+     * outcome of a further publish could then be unknown, so replace an internal producer before it publishes again.
+     */
+    default boolean mayBeLost() {
+        return false;
+    }
+
     /** Checks permissions and limits, and logs the batch or its refusal. */
     void append(Batch batch);
 

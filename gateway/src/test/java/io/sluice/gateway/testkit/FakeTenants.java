@@ -149,9 +149,17 @@ public final class FakeTenants implements Directory, Admission {
     }
 
     public TenantChange put(long tenantId, String name, GroupView group) {
+        return changeGroups(tenantId, groups -> groups.put(name, group));
+    }
+
+    public TenantChange remove(long tenantId, String name) {
+        return changeGroups(tenantId, groups -> groups.remove(name));
+    }
+
+    private TenantChange changeGroups(long tenantId, Consumer<Map<String, GroupView>> change) {
         views.computeIfPresent(tenantId, (id, view) -> {
             Map<String, GroupView> groups = new HashMap<>(view.groups());
-            groups.put(name, group);
+            change.accept(groups);
             return new TenantView(
                     id,
                     view.name(),

@@ -82,6 +82,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     private final PublishWriter writer;
     private final HeapCharge heap;
     private final String name;
+    /** Whether the protocol has opened the producer on its own, so that the client cannot open it again. */
+    private final boolean internal;
 
     /** The partition that the client addressed, or {@link Partitions#ALL}. */
     private final int partition;
@@ -101,6 +103,13 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     private long sender;
 
     private int openAttempts;
+    /** The shard's {@link io.sluice.gateway.shards.ShardLink#lapseCount} at the last attempt to open. */
+    private int lapseCount;
+
+    private boolean groupMissing;
+    /** Whether the group was deleted and undeleted, which closes its producers in the shard. */
+    private boolean groupReturned;
+
     /** The name of the API key that owned the producer, if that key has been deleted; otherwise empty. */
     private String deletedKeyName = "";
 
@@ -135,6 +144,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
         this.partition = Partitions.numberIn(request.group());
         this.sender = scope.shards.senders().add(this::onEvent);
         this.name = request.name().isEmpty() ? scope.shards.anonymousProducer(sender) : request.name();
+        this.internal = request.internal();
         this.admission = new PublishAdmission(scope.flow, scope.loop.timers(), request.rejectOverRate());
         this.writer = new PublishWriter(scope, request, group, consumers, admission, heap);
         this.throttled =
@@ -148,6 +158,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
 
     private void open() {
         openAttempts++;
+        lapseCount = scope.shards.lapseCount(route.shard());
         // Partition 0 is in the home group, but its producers are distinct from those of the whole group.
         String stored = partition == 0 ? Partitions.address(name, 0) : name;
         Payload open = new OpenProducerCommand(stored, scope.principal.keyName(), deletedKeyName);
@@ -222,6 +233,11 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     @Override
     public boolean rejectsOverRate() {
         return admission.rejects();
+    }
+
+    @Override
+    public boolean mayBeLost() {
+        return groupReturned || lapseCount != scope.shards.lapseCount(route.shard());
     }
 
     /**
@@ -376,9 +392,10 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
             case PUBLISH, SKIP_SEQUENCES -> {
                 if (failed.code() == ErrorCode.UNAVAILABLE) {
                     log.lost();
+                } else if (failed.code() == ErrorCode.NOT_FOUND) {
+                    closeAsLost("the shard of queue group " + group.name()
+                            + " has lost contact with this node for too long, or the group was deleted");
                 } else {
-                    // The shard does not have this producer, or has it no longer. The client opens it again, and learns
-                    // which messages are stored.
                     close(ErrorCode.UNAVAILABLE, failed.explanation());
                 }
             }
@@ -493,8 +510,15 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
      */
     void closeIfReplaced(@Nullable GroupView current) {
         if (current != null && current.groupId() != group.groupId()) {
-            close(ErrorCode.UNAVAILABLE, "queue group " + group.name() + " was made anew; open the producer again");
+            closeAsLost("queue group " + group.name() + " was made anew");
         }
+        groupReturned |= groupMissing && current != null;
+        groupMissing = current == null;
+    }
+
+    /** Closes a producer that its shard no longer has. Only a client that has opened it is told to open it again. */
+    void closeAsLost(String cause) {
+        close(ErrorCode.UNAVAILABLE, internal ? cause : cause + "; open the producer again");
     }
 
     /**

@@ -141,7 +141,7 @@ public final class SessionProducers {
     public void onMemoryShardLost(int memoryShard, String reason) {
         for (ProducerSession producer : producers.open()) {
             if (producer.route().shard() == memoryShard) {
-                producer.close(ErrorCode.UNAVAILABLE, reason);
+                producer.closeAsLost(reason);
             }
         }
     }

@@ -101,7 +101,7 @@ public final class AdapterAppender {
 
         @Override
         public void closed(Refusal why) {
-            byGroup.remove(group);
+            byGroup.remove(group, this);
             rejected(0, Long.MAX_VALUE, Refusal.of(ErrorCode.UNAVAILABLE, why.reason));
             listener.creditChanged();
         }
@@ -120,6 +120,10 @@ public final class AdapterAppender {
             return false;
         }
         GroupProducer producer = byGroup.get(partition.group());
+        if (producer != null && producer.open != null && producer.unanswered.isEmpty() && producer.open.mayBeLost()) {
+            producer.open.close(true);
+            producer = null;
+        }
         producer = producer == null ? open(partition.group()) : producer;
         return producer.open != null
                 && producer.open.room() > 0
