@@ -12,6 +12,16 @@ import java.util.function.UnaryOperator;
 
 /** An HTTP server on loopback whose answers a test decides. */
 final class ScriptedAdminServer implements AutoCloseable {
+    /** An answer that closes the connection without a response. */
+    static final String LOST = "lost";
+    /** An answer that says that the outcome is unknown, as to a request that generates a secret. */
+    static final String UNKNOWN = "{\"detail\":\"send the header\"}";
+
+    private static final String RETRY_TOKEN = "sluice-retry-token:";
+
+    /** Of the latest request; empty if it has none. */
+    volatile String retryToken = "";
+
     private final ServerSocket server;
     private final UnaryOperator<String> answers;
 
@@ -44,9 +54,12 @@ final class ScriptedAdminServer implements AutoCloseable {
                 new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
         String request = in.readLine().replace(" HTTP/1.1", "");
         int bodyChars = 0;
+        retryToken = "";
         for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
             if (line.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
                 bodyChars = Integer.parseInt(line.substring(15).strip());
+            } else if (line.toLowerCase(Locale.ROOT).startsWith(RETRY_TOKEN)) {
+                retryToken = line.substring(RETRY_TOKEN.length()).strip();
             }
         }
         StringBuilder body = new StringBuilder();
@@ -54,9 +67,13 @@ final class ScriptedAdminServer implements AutoCloseable {
             body.append((char) in.read());
         }
         String answer = answers.apply((request + " " + body).strip());
+        if (answer.equals(LOST)) {
+            return;
+        }
+        String status = answer.equals(UNKNOWN) ? "503 Unavailable\r\n" + RETRY_TOKEN + retryToken : "200 OK";
         socket.getOutputStream()
-                .write(("HTTP/1.1 200 OK\r\nContent-Length: " + answer.length() + "\r\nConnection: close\r\n\r\n"
-                                + answer)
+                .write(("HTTP/1.1 " + status + "\r\nContent-Length: " + answer.length()
+                                + "\r\nConnection: close\r\n\r\n" + answer)
                         .getBytes(StandardCharsets.US_ASCII));
     }
 

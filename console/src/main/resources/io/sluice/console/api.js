@@ -81,6 +81,7 @@ export async function restore() {
 
 export function signOut() {
   sessionStorage.removeItem(KEY);
+  retryTokens.clear();
   me = null;
 }
 
@@ -100,22 +101,61 @@ export async function callAsClient({ tenant, key }, op, body) {
   return answer;
 }
 
-/** @returns the JSON of the answer; throws a Problem */
+/** The retry tokens of requests that generate a secret and whose outcome is unknown, by request. */
+const retryTokens = new Map();
+
+const requestKey = (path, body) => JSON.stringify([path.split("?")[0], body]);
+
+/** Whether this request was sent before, and may have taken effect. */
+export const isUnanswered = (path, body) => retryTokens.has(requestKey(path, body));
+
+function generatesSecret(method, path, body) {
+  return method === "POST"
+    ? /^(operators|tenants\/[^/]+\/keys)(\/[^/]+\/rotate)?$/.test(path)
+    : method === "PUT" && body?.keys?.length > 0 && !path.includes("dryRun=true");
+}
+
+/**
+ * A request that generates a secret keeps its retry token until it succeeds, so that a repetition shows that secret.
+ * @returns the JSON of the answer; throws a Problem
+ */
 export async function call(method, path, body) {
+  if (!generatesSecret(method, path, body)) return send(method, path, body, {});
+  const key = requestKey(path, body);
+  const token = retryTokens.get(key)
+    ?? Array.from(crypto.getRandomValues(new Uint8Array(20)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+  try {
+    const answer = await send(method, path, body, { "Sluice-Retry-Token": token });
+    retryTokens.delete(key);
+    return answer;
+  } catch (problem) {
+    if (![0, 502, 503, 504].includes(problem.status)) throw problem;
+    retryTokens.set(key, token);
+    throw new Problem(problem.status, {
+      detail: "The change was not confirmed, but may have been made. To get its secret, do the same again "
+        + "without reloading this page.",
+    });
+  }
+}
+
+async function send(method, path, body, headers) {
   let response;
+  let text;
   try {
     response = await fetch(new URL(path, BASE), {
       method,
       headers: {
+        ...headers,
         ...(hasCredential() && path !== "sign-in" ? { Authorization: sessionStorage.getItem(KEY) } : {}),
         ...(body === undefined ? {} : { "Content-Type": "application/json" }),
       },
       body: body === undefined ? undefined : JSON.stringify(body),
     });
+    text = await response.text();
   } catch {
     throw new Problem(0, { detail: "The node does not respond." });
   }
-  const answer = await response.json().catch(() => ({}));
+  const answer = await new Response(text).json().catch(() => ({}));
   if (!response.ok) throw new Problem(response.status, answer);
   return answer;
 }

@@ -241,7 +241,9 @@ public enum FormatFeature {
     /** Clients of RocketMQ. Any node coordinates their consumer groups for the others. */
     ROCKETMQ(6),
     /** Delayed messages that are due in the same millisecond become ready in the order of their arrival. */
-    ORDERED_DUE_TIES(7);
+    ORDERED_DUE_TIES(7),
+    /** A command that gives an operator the token that it already has changes nothing. */
+    REPEATED_OPERATOR_TOKENS(7);
 
     private final int since;
 

@@ -14,6 +14,11 @@ info:
     respond-async`, the 202 is sent without that wait. Fields that a request omits keep their value, or take their
     default in a new object.
 
+    A request that generates a secret can have the header `Sluice-Retry-Token`, with 32 to 128 random characters from
+    `A-Z a-z 0-9 _ -`. A repetition with the same token, credential, path and body changes nothing, and shows the same
+    secrets. Use a new token for each new request. If the outcome of such a request is unknown, the 503 has that header
+    with the token to repeat it with, even if the request had none.
+
     A node that is cut off from the other nodes responds with its last known state. The header `Age` then gives the
     seconds since the node's last contact with them.
 
@@ -561,8 +566,8 @@ paths:
         Create an API key, whose secret is shown only in this response; `signing` creates a key for signed requests
       description: >-
         If the response was lost, a repeated request may be rejected with `CONFLICT`, because the API key exists. In
-        that case, `rotateKey` with `oldValidMs` 0 returns a new secret. A request with `secret` is safe to repeat, and
-        then returns 200.
+        that case, `rotateKey` with `oldValidMs` 0 returns a new secret. A request with `secret` or with the header
+        `Sluice-Retry-Token` is safe to repeat, and then returns 200.
       parameters:
         - $ref: "#/components/parameters/Tenant"
       requestBody:
@@ -2739,6 +2744,8 @@ paths:
             schema:
               $ref: "#/components/schemas/OperatorPost"
       responses:
+        "200":
+          $ref: "#/components/responses/OperatorMade"
         "201":
           $ref: "#/components/responses/OperatorMade"
         default:
@@ -6458,7 +6465,7 @@ components:
           $ref: "#/components/schemas/Name"
         key:
           type: string
-          description: The secret. It is only in the response to the request that created it.
+          description: The secret. It is only in the response to the request that created it, and to its repetitions.
     Keys:
       type: object
       additionalProperties: true

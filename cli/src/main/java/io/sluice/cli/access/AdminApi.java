@@ -13,6 +13,7 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Speaks the admin REST interface; a refusal becomes a {@link CliException} with the problem's detail and field. */
@@ -33,6 +35,10 @@ public final class AdminApi {
     public static final ObjectMapper JSON = new ObjectMapper();
     private static final String OR_OTHER_PORT =
             "; if the port is that of another protocol, give the HTTP port (7611 unless set otherwise)";
+    private static final String RETRY_TOKEN = "Sluice-Retry-Token";
+    /** With a second between them, they outlast an election. */
+    private static final int MAX_ATTEMPTS = 5;
+
     private static final int PAGE = 1_000;
     private static final int MOST_THROTTLED_SECONDS = 60;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -180,7 +186,63 @@ public final class AdminApi {
                 .toArray(String[]::new));
     }
 
+    /**
+     * Sends a request whose response shows generated secrets. While its outcome is unknown, repeats it with the same
+     * retry token, for which a node generates the same secrets.
+     *
+     * @param token from {@link RetryOption#newToken}
+     * @param remedy how to get the secrets if no attempt succeeds
+     */
+    public JsonNode generate(String method, String path, JsonNode body, String token, String remedy) {
+        HttpRequest request =
+                request(method, path, body).header(RETRY_TOKEN, token).build();
+        long endNs = System.nanoTime() + TIMEOUT.toNanos() * 2;
+        for (int attempt = 1; ; attempt++) {
+            String cause;
+            try {
+                HttpResponse<String> response = send(request);
+                if (response.statusCode() < 502 || response.statusCode() > 504) {
+                    return answer(response);
+                }
+                cause = response.headers().firstValue(RETRY_TOKEN).isPresent()
+                        ? "the cluster has not confirmed the change"
+                        : refusal(response.statusCode(), parse(response.body())).getMessage();
+            } catch (CliException e) {
+                if (!(e.getCause() instanceof IOException failure) || attempt == 1 && isUnsent(failure)) {
+                    throw e;
+                }
+                cause = e.getMessage();
+            }
+            if (attempt == MAX_ATTEMPTS || System.nanoTime() - endNs > 0) {
+                throw CliException.refused(503, cause + "; it is not known whether the change was made: " + remedy);
+            }
+            notes.accept(cause + "; sending the request again");
+            pause();
+        }
+    }
+
+    /** Whether the request has not reached an admin API. */
+    private static boolean isUnsent(IOException failure) {
+        return failure instanceof ConnectException
+                || failure instanceof HttpConnectTimeoutException
+                || failure instanceof SSLHandshakeException
+                || String.valueOf(failure.getMessage()).matches("(?s).*(status line|plaintext connection).*");
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.SECONDS.sleep(1);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CliException("interrupted");
+        }
+    }
+
     private JsonNode call(String method, String path, @Nullable JsonNode body) {
+        return answer(send(request(method, path, body).build()));
+    }
+
+    private HttpRequest.Builder request(String method, String path, @Nullable JsonNode body) {
         HttpRequest.BodyPublisher publisher = body == null
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofString(body.toString());
@@ -191,7 +253,7 @@ public final class AdminApi {
         if (body != null) {
             request.header("Content-Type", "application/json");
         }
-        return answer(send(request.build()));
+        return request;
     }
 
     private HttpResponse<String> send(HttpRequest request) {
@@ -209,7 +271,7 @@ public final class AdminApi {
         try {
             return sendPaced(request, handler);
         } catch (IOException e) {
-            throw new CliException(unreached(e));
+            throw new CliException(unreached(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliException("interrupted");

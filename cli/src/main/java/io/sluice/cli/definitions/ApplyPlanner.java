@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
+import io.sluice.cli.access.RetryOption;
 import io.sluice.cli.definitions.DefinitionFiles.Document;
 import io.sluice.cli.terminal.CliException;
 import java.util.ArrayList;
@@ -118,12 +119,7 @@ final class ApplyPlanner {
     }
 
     private void putParts(String name, JsonNode before, ObjectNode wanted) {
-        Set<String> knownKeys = byName(before.path("keys")).keySet();
-        byName(wanted.path("keys")).forEach((key, declared) -> {
-            if (!knownKeys.contains(key) && !declared.hasNonNull("secret")) {
-                generatedSecrets.add(name + "/" + key);
-            }
-        });
+        generatedKeys(wanted.path("keys"), before).forEach(key -> generatedSecrets.add(name + "/" + key));
         if (byKey) {
             steps.addAll(OwnLimitRules.plan(requests, name, before, wanted, !steps.isEmpty()));
             // A key may repeat the protection, but not change it.
@@ -164,7 +160,8 @@ final class ApplyPlanner {
             hints.addTo((ObjectNode) preview, name, !before.isMissingNode());
             String forced = with(guarded, "force=" + preview.path("needsForce").asBoolean());
             String json = body.toString();
-            steps.add(new Step("tenant", name, preview, () -> api.put(forced, AdminApi.parse(json))));
+            List<String> generated = generatedKeys(body.path("keys"), before);
+            steps.add(new Step("tenant", name, preview, () -> send("PUT", forced, AdminApi.parse(json), generated)));
         }
         if (!signingKeys.isEmpty()) {
             ObjectNode unsigned = definition(tenant, before);
@@ -177,13 +174,37 @@ final class ApplyPlanner {
             if (!before.isMissingNode()) {
                 hints.addTo(made, name, true);
             }
-            steps.add(new Step("tenant", name, made, () -> api.post(AdminApi.path("tenants", name, "keys"), key)));
+            String keys = AdminApi.path("tenants", name, "keys");
+            steps.add(new Step(
+                    "tenant", name, made, () -> send("POST", keys, key, generatedKeys(List.of(key), before))));
         }
         if (rulesWait) {
             ObjectNode whole = definition(tenant, before);
             steps.add(new Step(
                     "tenant", name, change("create", "limit rules of signing keys"), () -> api.put(guarded, whole)));
         }
+    }
+
+    /** Returns the sorted names of the declared API keys that are new, and have no supplied secret. */
+    private static List<String> generatedKeys(Iterable<JsonNode> declared, JsonNode before) {
+        Set<String> names = new TreeSet<>();
+        for (JsonNode key : declared) {
+            if (!key.hasNonNull("secret")) {
+                names.add(key.path("name").asText());
+            }
+        }
+        names.removeAll(byName(before.path("keys")).keySet());
+        return List.copyOf(names);
+    }
+
+    /** A later run does not repeat a request that took effect, so only a rotation can then replace its secrets. */
+    private JsonNode send(String method, String path, JsonNode body, List<String> generatedKeys) {
+        if (generatedKeys.isEmpty()) {
+            return method.equals("PUT") ? api.put(path, body) : api.post(path, body);
+        }
+        String remedy = "if the next run prints no secret for " + String.join(", ", generatedKeys)
+                + ", get one with `sluice key rotate TENANT KEY --old-valid 0`";
+        return api.generate(method, path, body, RetryOption.newToken(), remedy);
     }
 
     /** If only its plan changes a tenant's limits, the plan's dry run reports the harm. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.access.RetryOption;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.config.TextFiles;
 import io.sluice.protocol.Names;
@@ -52,7 +53,10 @@ final class DeviceKeys {
                     body.withObjectProperty("secrets").put(name, secrets.get(name));
                 }
             }
-            for (JsonNode key : api.post(path, body).path("keys")) {
+            String remedy = "run the command again, and then `sluice key rotate --old-valid 0` for each name from "
+                    + batch.get(0) + " to " + batch.get(batch.size() - 1) + " whose secret you lack";
+            JsonNode made = api.generate("POST", path, body, RetryOption.newToken(), remedy);
+            for (JsonNode key : made.path("keys")) {
                 if (key.has("key")) {
                     admin.printer()
                             .line(

@@ -61,7 +61,7 @@ public final class KeyCommand extends CommandGroup {
         }
         expiry.addTo(body);
         secret.addTo(body, admin.environment());
-        admin.key(key, admin.api().post(AdminApi.path("tenants", key.tenant(), "keys"), body));
+        admin.key(key, secret.retry.send(admin.api(), "POST", AdminApi.path("tenants", key.tenant(), "keys"), body));
     }
 
     /** When a new key is revoked by itself. */
@@ -160,7 +160,7 @@ public final class KeyCommand extends CommandGroup {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("oldValidMs", oldValidMs);
         secret.addTo(body, admin.environment());
         TenantItem key = admin.item(words);
-        admin.key(key, admin.api().post(path(key) + "/rotate", body));
+        admin.key(key, secret.retry.send(admin.api(), "POST", path(key) + "/rotate", body));
     }
 
     /** The two secrets of a key that is rotated. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.access.RetryOption;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.TableColumn;
@@ -23,13 +24,14 @@ public final class OperatorCommand extends CommandGroup {
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME") String name,
             @Option(names = "--role", required = true, description = "admin, operator, viewer or metrics") String role,
-            @Option(names = "--valid", defaultValue = "90d", paramLabel = "TIME", description = VALID) String valid) {
+            @Option(names = "--valid", defaultValue = "90d", paramLabel = "TIME", description = VALID) String valid,
+            @Mixin RetryOption retry) {
         ObjectNode body = AdminApi.JSON
                 .createObjectNode()
                 .put("name", name)
                 .put("role", role)
                 .put("validMs", Durations.toMs("--valid", valid));
-        show(admin, admin.api().post(AdminApi.path("operators"), body));
+        show(admin, retry.send(admin.api(), "POST", AdminApi.path("operators"), body));
     }
 
     @Command(description = "List the operators.")
@@ -56,12 +58,13 @@ public final class OperatorCommand extends CommandGroup {
                             defaultValue = "1h",
                             paramLabel = "TIME",
                             description = "how long the old token stays valid, at most 30d (default: ${DEFAULT-VALUE})")
-                    String oldValid) {
+                    String oldValid,
+            @Mixin RetryOption retry) {
         ObjectNode body = AdminApi.JSON
                 .createObjectNode()
                 .put("validMs", Durations.toMs("--valid", valid))
                 .put("oldValidMs", Durations.toMs("--old-valid", oldValid));
-        show(admin, admin.api().post(AdminApi.path("operators", name, "rotate"), body));
+        show(admin, retry.send(admin.api(), "POST", AdminApi.path("operators", name, "rotate"), body));
     }
 
     @Command(description = "Revoke an operator.")

@@ -1,14 +1,16 @@
 package io.sluice.cli.identity;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sluice.cli.access.RetryOption;
 import io.sluice.cli.options.SecretSources;
 import io.sluice.cli.terminal.CliException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Where a command finds the secret of one key, if the server is not to generate it. */
+/** Where a command finds the secret of one key, or the retry token if the server generates it. */
 final class SecretOptions {
     @Option(
             names = "--secret-file",
@@ -21,6 +23,9 @@ final class SecretOptions {
             paramLabel = "VARIABLE",
             description = "read the secret from this environment variable")
     private @Nullable String variable;
+
+    @Mixin
+    RetryOption retry = new RetryOption();
 
     void addTo(ObjectNode body, Map<String, String> environment) {
         if (file != null && variable != null) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
+import io.sluice.cli.access.RetryOption;
 import io.sluice.cli.access.StrictJson;
 import io.sluice.cli.definitions.DefinitionFiles;
 import io.sluice.cli.options.Addresses;
@@ -24,9 +25,11 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +55,26 @@ public final class TenantCommand extends CommandGroup {
             @Parameters(paramLabel = "TENANT") String tenant,
             @Mixin TenantDefinition definition,
             @Option(names = "--replace", description = REPLACE) boolean replace,
-            @Mixin ChangeOptions change) {
+            @Mixin ChangeOptions change,
+            @Mixin RetryOption retry) {
         String path = AdminApi.path("tenants", tenant) + "?replace=" + replace + "&" + change.parameters();
-        admin.onboarded(tenant, admin.api().put(path, definition.toJson(admin.environment())));
+        AdminApi api = admin.api();
+        JsonNode body = definition.toJson(admin.environment());
+        Set<String> generated = new HashSet<>();
+        for (JsonNode key : body.path("keys")) {
+            if (!key.hasNonNull("secret")) {
+                generated.add(key.path("name").asText());
+            }
+        }
+        JsonNode answer = generated.isEmpty() ? api.put(path, body) : retry.send(api, "PUT", path, body);
+        admin.onboarded(tenant, answer);
+        for (JsonNode key : answer.path("keys")) {
+            String name = key.path("name").asText();
+            if (generated.contains(name) && !key.has("key") && !admin.printsJson()) {
+                admin.say("key " + name + " existed, so its secret is not shown; if that is lost, run `sluice key"
+                        + " rotate " + tenant + " " + name + "`");
+            }
+        }
     }
 
     @Command(description = "List tenants.")

@@ -12,6 +12,12 @@ public final class CliException extends RuntimeException {
         this(message, false, 0);
     }
 
+    public CliException(String message, Throwable cause) {
+        super(message, cause);
+        this.usage = false;
+        this.status = 0;
+    }
+
     private CliException(String message, boolean usage, int status) {
         super(message);
         this.usage = usage;

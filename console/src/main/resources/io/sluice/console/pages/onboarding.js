@@ -1,7 +1,7 @@
 // A new tenant in one form. What would be made is shown while one types.
 
 import { html, nothing } from "../lit-html.js";
-import { call, changesAll, me, Problem } from "../api.js";
+import { call, changesAll, isUnanswered, me, Problem } from "../api.js";
 import { use } from "../store.js";
 import * as ui from "../ui.js";
 import { secret } from "./secret.js";
@@ -24,8 +24,9 @@ export function onboarding() {
   const submit = ui.act("new tenant", async () => {
     const path = `tenants/${encodeURIComponent(draft.name)}`;
     // The same request would change the plan, queues and keys of a tenant that exists.
-    if (!(await call("PUT", `${path}?dryRun=true`, body())).created) {
-      throw new Problem(409, { detail: `${draft.name} exists already. Choose another name.` });
+    if (!isUnanswered(path, body()) && !(await call("PUT", `${path}?dryRun=true`, body())).created) {
+      const lost = "If you lack the secret of its API key, open the tenant and give that key a new secret.";
+      throw new Problem(409, { detail: `${draft.name} exists already. Choose another name. ${lost}` });
     }
     const answer = await call("PUT", path, body());
     made = { by: me, tenant: answer, name: draft.key, key: answer.keys.find((key) => key.name === draft.key)?.key };
@@ -68,6 +69,8 @@ function created({ tenant, name, key }) {
   };
   return html`<div class="title"><h1>${tenant.tenant} is ready</h1></div>
     ${key ? secret(tenant, { name, key }) : nothing}
+    ${!key && tenant.keys.some((each) => each.name === name) ? html`<p class="warn">The API key ${name} existed, so
+      its secret is not shown. <a href="#tenant/${tenant.tenant}/keys">Give it a new secret</a>.</p>` : nothing}
     <p><button @click=${another}>I have the API key: open ${tenant.tenant}</button></p>`;
 }
 

@@ -74,10 +74,14 @@ public final class ClusterKeys {
 
     /** Names another secret. Without the first key, the result tells nothing of it, however weak it is. */
     public String fingerprint(String secret) {
+        return HexFormat.of().formatHex(derive("fingerprint", secret), 0, ID_BYTES);
+    }
+
+    /** Returns 32 bytes that are the same for the same arguments, and unpredictable without the first key. */
+    public byte[] derive(String purpose, String input) {
         SecretKeySpec first = keys.get(0);
-        byte[] own = mac(first, "fingerprint".getBytes(StandardCharsets.US_ASCII));
-        byte[] result = mac(new SecretKeySpec(own, first.getAlgorithm()), secret.getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().formatHex(result, 0, ID_BYTES);
+        byte[] own = mac(first, purpose.getBytes(StandardCharsets.US_ASCII));
+        return mac(new SecretKeySpec(own, first.getAlgorithm()), input.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Encrypts and authenticates; the result is 28 bytes longer, and another one each time. */

@@ -92,8 +92,7 @@ public final class ControlMachine {
         }
         if (entry.command() instanceof ControlCommand.ConfirmTasks confirm) {
             Confirmations.Outcome outcome = Confirmations.apply(state, confirm.tasks());
-            return new Applied(
-                    new Done(false, null, List.of(), List.of(), outcome.newTasks(), index), outcome.tenants());
+            return new Applied(new Done(false, null, List.of(), outcome.newTasks(), index), outcome.tenants());
         }
         ChangeSet pending = new ChangeSet(state, index, state.counters().timeMs(), entry.who());
         Refused refused = decide(pending, entry.command(), entry.clientMade());
@@ -116,7 +115,7 @@ public final class ControlMachine {
     }
 
     private static Applied recorded(long index) {
-        return new Applied(new Done(false, null, List.of(), List.of(), List.of(), index), List.of());
+        return new Applied(new Done(false, null, List.of(), List.of(), index), List.of());
     }
 
     /** Why the command must not be logged now, since a node of an older release could not read it; else null. */

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 
@@ -18,11 +19,24 @@ public final class KeyMaterial {
 
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int ACCESS_KEY_LETTERS = 17;
-    private static final String PREFIX = "slk_";
-    private static final int KEY_BYTES = 32;
-    private static final int DEVICE_KEY_BYTES = 18;
 
     private final SecureRandom random = new SecureRandom();
+
+    /** The kinds of generated secrets. */
+    public enum Kind {
+        KEY("slk_", 32),
+        /** Of 28 characters: some firmware takes no more than 30. */
+        DEVICE_KEY("slk_", 18),
+        OPERATOR_TOKEN("slo_", 32);
+
+        private final String prefix;
+        private final int byteCount;
+
+        Kind(String prefix, int byteCount) {
+            this.prefix = prefix;
+            this.byteCount = byteCount;
+        }
+    }
 
     /** @param key to be shown once @param hash to be kept */
     public record Made(String key, String hash) {
@@ -34,24 +48,15 @@ public final class KeyMaterial {
 
     /** A new key. Does not block once the system's random source is seeded. */
     public Made make() {
-        return make(PREFIX);
-    }
-
-    /** A secret of another kind, which its prefix tells. */
-    public Made make(String prefix) {
-        return make(prefix, KEY_BYTES);
-    }
-
-    /** Of 28 characters: some firmware takes no more than 30. */
-    public Made makeForDevice() {
-        return make(PREFIX, DEVICE_KEY_BYTES);
-    }
-
-    private Made make(String prefix, int randomBytes) {
-        byte[] bytes = new byte[randomBytes];
+        byte[] bytes = new byte[Kind.KEY.byteCount];
         random.nextBytes(bytes);
-        String key = prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-        return of(key);
+        return of(Kind.KEY, bytes);
+    }
+
+    /** Returns the secret of that kind that begins with these unpredictable bytes, of which 32 are enough. */
+    public static Made of(Kind kind, byte[] bytes) {
+        return of(kind.prefix
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(bytes, kind.byteCount)));
     }
 
     /** Of a secret that exists already. */

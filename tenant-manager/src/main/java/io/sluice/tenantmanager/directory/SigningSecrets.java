@@ -23,7 +23,7 @@ public final class SigningSecrets {
         this.current = keys.ids().get(0) + ":";
     }
 
-    ClusterKeys keys() {
+    public ClusterKeys keys() {
         return keys;
     }
 

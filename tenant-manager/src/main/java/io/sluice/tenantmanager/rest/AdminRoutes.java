@@ -122,8 +122,7 @@ public final class AdminRoutes {
         ClusterView cluster = parts.cluster();
         AdmissionControl admission = figures.admission();
         ChangeResponder changes = new ChangeResponder(figures.changes());
-        TenantHandlers tenants =
-                new TenantHandlers(control.state(), changes, admission, figures.heap(), shards, cluster);
+        TenantHandlers tenants = new TenantHandlers(control, changes, admission, figures.heap(), shards, cluster);
         GroupHandlers groups = new GroupHandlers(control.state(), changes, shards);
         OperatorHandlers operator = new OperatorHandlers(control.state(), changes, cluster);
         Map<String, Consumer<Request>> handlers = new LinkedHashMap<>();

@@ -150,7 +150,7 @@ class ControlMachineTest {
     void keysKeepTheirHashWhenTheirPermissionsChange() {
         done(Commands.tenant("acme"));
         done(new ControlCommand.AddKey("acme", Commands.key("app"), null));
-        Done put = done(new ControlCommand.PutTenant(
+        done(new ControlCommand.PutTenant(
                 "acme",
                 null,
                 null,
@@ -163,7 +163,6 @@ class ControlMachineTest {
                 Bounds.FIRST_ACCOUNT,
                 null,
                 null));
-        assertThat(put.createdKeys()).isEmpty();
         Key key = state.tenant("acme").keys().get("app");
         assertThat(key.secret().hash()).isEqualTo("ab".repeat(32));
         assertThat(key.permissions()).containsExactly("consume:*/*");

@@ -48,6 +48,7 @@ public final class AdminServer implements AutoCloseable {
 
     private final HttpServer server;
     private volatile boolean asynchronous;
+    private volatile @Nullable String retryToken;
     private volatile byte[] lastDownload = new byte[0];
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -100,6 +101,11 @@ public final class AdminServer implements AutoCloseable {
     /** From now on requests do not wait for data shards. */
     public void asynchronous() {
         asynchronous = true;
+    }
+
+    /** From now on requests have this retry token, or none. */
+    public void retryToken(@Nullable String token) {
+        retryToken = token;
     }
 
     /** Sends a request as it stands, which no client library would; the answer is there to be read. */
@@ -158,6 +164,9 @@ public final class AdminServer implements AutoCloseable {
                                 : body.equals("DOWNLOAD")
                                         ? HttpRequest.BodyPublishers.ofByteArray(lastDownload)
                                         : HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+        if (retryToken != null) {
+            request.header("Sluice-Retry-Token", retryToken);
+        }
         if (asynchronous) {
             request.header("Prefer", "respond-async");
         }

@@ -323,6 +323,19 @@ final class Browser implements BeforeEachCallback {
         driver.executeScript("const now = Date.now, ms = arguments[0]; Date.now = () => now() + ms", by.toMillis());
     }
 
+    /** The next request with this method takes effect, but the page gets no response. Dry runs do not count. */
+    void loseNextResponse(String method) {
+        driver.executeScript("""
+            const real = fetch, method = arguments[0];
+            window.fetch = async (url, options) => {
+              const response = await real(url, options);
+              if (options?.method !== method || `${url}`.includes("dryRun")) return response;
+              window.fetch = real;
+              throw new TypeError("lost");
+            };
+            """, method);
+    }
+
     String address() {
         return String.valueOf(driver.getCurrentUrl());
     }

@@ -94,6 +94,36 @@ class ConsoleIT {
     }
 
     @Test
+    void aRepetitionShowsTheSecretOfALostResponse(LocalCluster cluster) throws Exception {
+        LocalNode node = cluster.node(0);
+        signInAsOperator(node);
+        browser.go("new");
+        browser.type("name", "caps");
+        browser.sees("create tenant caps");
+        browser.loseNextResponse("PUT");
+        browser.click("Create tenant");
+        browser.sees("To get its secret, do the same again");
+        browser.fitsAPhone("lost-response");
+        browser.click("Create tenant");
+        browser.sees("caps is ready");
+        browser.click("Send");
+        browser.sees("Confirmed in orders/created");
+        browser.click("I have the API key");
+
+        browser.go("tenant/caps/keys");
+        browser.type("name", "second");
+        browser.loseNextResponse("POST");
+        browser.click("Create API key");
+        browser.sees("To get its secret, do the same again");
+        browser.click("Create API key");
+        browser.sees("slk_");
+        String key = browser.first("code.secret").getText();
+        browser.click("Sign out");
+        signIn(node, "caps", key);
+        browser.sees("caps is not throttled");
+    }
+
+    @Test
     void deadLettersAreSentBack(LocalCluster cluster, Tenant shop) throws Exception {
         shop.createQueue("orders/dead");
         shop.createQueue("orders/created", "{\"maxDeliveries\": 1, \"deadLetterQueue\": \"dead\"}");

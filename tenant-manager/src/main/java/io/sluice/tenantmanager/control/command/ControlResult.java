@@ -11,19 +11,12 @@ public sealed interface ControlResult {
      *
      * @param created whether the thing that it named did not exist before
      * @param tenant the tenant afterwards, null where it concerns none or removed it
-     * @param createdKeys names of the keys that it made
      * @param changes what it changed; empty when everything was as asked already
      * @param tasks what data shards must confirm before it is in force everywhere, those of earlier commands on the
      *     same groups included
      * @param index control index of the command, 0 in a preview
      */
-    record Done(
-            boolean created,
-            @Nullable TenantRecord tenant,
-            List<String> createdKeys,
-            List<Change> changes,
-            List<Long> tasks,
-            long index)
+    record Done(boolean created, @Nullable TenantRecord tenant, List<Change> changes, List<Long> tasks, long index)
             implements ControlResult {}
 
     /**

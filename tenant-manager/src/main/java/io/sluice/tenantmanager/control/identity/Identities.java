@@ -32,6 +32,12 @@ public record Identities(
         return trusts.getOrDefault(tenant, ClientTrust.NONE);
     }
 
+    /** Returns whether the newest token of that operator has this hash. */
+    public boolean hasToken(String operator, String hash) {
+        OperatorToken token = operators().get(operator);
+        return token != null && token.secret().hash().equals(hash);
+    }
+
     /** @param token null removes the operator */
     public Identities withOperator(String name, @Nullable OperatorToken token) {
         TreeMap<String, OperatorToken> changed = new TreeMap<>(operators);

@@ -85,7 +85,6 @@ public final class ChangeSet {
     public final Set<Long> droppedTasks = new LinkedHashSet<>();
     final Set<Long> touchedGroups = new LinkedHashSet<>();
     final List<Change> changes = new ArrayList<>();
-    final List<String> createdKeys = new ArrayList<>();
 
     /** @param who as in {@code ControlEntry} */
     public ChangeSet(ControlState state, long index, long timeMs, String who) {
@@ -305,7 +304,6 @@ public final class ChangeSet {
             }
         }
         tasks.forEach(task -> waitFor.add(task.id()));
-        return new ControlResult.Done(
-                created, tenant, List.copyOf(createdKeys), List.copyOf(changes), List.copyOf(waitFor), index);
+        return new ControlResult.Done(created, tenant, List.copyOf(changes), List.copyOf(waitFor), index);
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.rules;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
@@ -48,10 +49,14 @@ public final class IdentityRules {
     }
 
     private static @Nullable Refused add(ChangeSet pending, IdentityCommand.AddOperator add) {
+        if (isRepeated(pending, add.name(), add.hash())) {
+            return null;
+        }
         if (pending.identities.operators().containsKey(add.name())) {
             return Refused.conflict(
                     "name",
-                    "there is an operator '" + add.name() + "' already: choose another name, or rotate its token");
+                    "there is an operator '" + add.name() + "' already: choose another name, or rotate its token"
+                            + " if that was lost");
         }
         if (pending.identities.operators().size() >= MAX_OPERATORS) {
             return Refused.quota("", "at most " + MAX_OPERATORS + " operators are allowed: revoke one first");
@@ -70,6 +75,9 @@ public final class IdentityRules {
         if (token == null) {
             return noOperator(rotate.name());
         }
+        if (isRepeated(pending, rotate.name(), rotate.hash())) {
+            return null;
+        }
         long oldEndsMs = Math.min(token.secret().endsMs(), pending.timeMs() + rotate.oldValidMs());
         OperatorToken rotated = new OperatorToken(
                 token.name(),
@@ -82,6 +90,11 @@ public final class IdentityRules {
         pending.identities = pending.identities.withOperator(token.name(), rotated);
         pending.changes.add(Change.create("token of operator " + token.name()));
         return null;
+    }
+
+    /** A second rotation to the same token would end the old token, which is still in use. */
+    private static boolean isRepeated(ChangeSet pending, String name, String hash) {
+        return pending.state().has(FormatFeature.REPEATED_OPERATOR_TOKENS) && pending.identities.hasToken(name, hash);
     }
 
     private static @Nullable Refused revoke(ChangeSet pending, String name) {

@@ -47,7 +47,6 @@ public final class KeyRules {
             if (before == null) {
                 Key key = made(pending, spec, false);
                 keys.put(spec.name(), key);
-                pending.createdKeys.add(spec.name());
                 pending.changes.add(Change.create(describe(key)));
             } else if (!before.permissions().equals(spec.permissions())) {
                 keys.put(spec.name(), before.withPermissions(spec.permissions()));

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityHandlers {
     private final ControlState state;
     private final IssuerCache issuers;
+    private final OperatorTokenHandlers operators;
     private final ChangeResponder changes;
     private final IdentityBodies bodies = new IdentityBodies();
     private final KeyMaterial material = new KeyMaterial();
@@ -38,11 +39,12 @@ public final class IdentityHandlers {
         this.state = control.state();
         this.issuers = control.directory().providers().issuers();
         this.changes = changes;
+        this.operators =
+                new OperatorTokenHandlers(state, changes, control.secrets().keys());
     }
 
     /** With those of the session and of operators. */
     public void addTo(Map<String, Consumer<Request>> handlers) {
-        OperatorTokenHandlers operators = new OperatorTokenHandlers(state, changes);
         handlers.put("getSession", new SessionHandler(state)::get);
         handlers.put("listOperators", operators::list);
         handlers.put("makeOperator", operators::make);

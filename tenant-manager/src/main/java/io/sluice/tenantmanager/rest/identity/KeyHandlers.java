@@ -17,6 +17,7 @@ import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
+import io.sluice.tenantmanager.rest.request.GeneratedSecrets;
 import io.sluice.tenantmanager.rest.request.Pages;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
@@ -56,8 +57,12 @@ public final class KeyHandlers {
     }
 
     public void make(Request request) {
-        RequestReader reader = new RequestReader(material);
-        KeySpec spec = reader.key(request.body(), "");
+        GeneratedSecrets generator = generator(request);
+        RequestReader reader = new RequestReader(material, generator);
+        KeySpec read = reader.key(request.body(), "");
+        KeySpec spec = countsAsSupplied(generator)
+                ? new KeySpec(read.name(), read.hash(), read.permissions(), read.expiry(), seed())
+                : read;
 
         String generated = reader.keys().get(spec.name());
         String secret = generated == null ? request.body().getString("secret") : generated;
@@ -65,6 +70,19 @@ public final class KeyHandlers {
                 request,
                 new ControlCommand.AddKey(request.path("tenant"), spec, signing(request, secret)),
                 done -> shown(key(done, spec.name()), generated));
+    }
+
+    private GeneratedSecrets generator(Request request) {
+        return new GeneratedSecrets(request, secrets.keys(), material);
+    }
+
+    /** The control machine recognizes a repetition by its supplied secret, so a repeatable one is logged as such. */
+    private boolean countsAsSupplied(GeneratedSecrets generator) {
+        return generator.mayBeRepetition() && state.has(FormatFeature.SUPPLIED_SECRETS);
+    }
+
+    private String seed() {
+        return material.make().hash();
     }
 
     /** @param generated null for a supplied secret, which no response repeats */
@@ -96,16 +114,15 @@ public final class KeyHandlers {
         Map<String, String> hashes = new HashMap<>();
         Map<String, String> seeds = new HashMap<>();
         JsonArray keys = new JsonArray();
+        GeneratedSecrets generator = generator(request);
         for (String name : names) {
-            KeyMaterial.Made made = material.makeForDevice();
             String secret = supplied.getString(name);
-            if (secret == null) {
-                hashes.put(name, made.hash());
-            } else {
-                hashes.put(
-                        name,
-                        RequestReader.supplied(secret, true, "secrets." + name).hash());
-                seeds.put(name, made.hash());
+            KeyMaterial.Made made = secret == null
+                    ? generator.make(KeyMaterial.Kind.DEVICE_KEY, name)
+                    : RequestReader.supplied(secret, true, "secrets." + name);
+            hashes.put(name, made.hash());
+            if (secret != null || countsAsSupplied(generator)) {
+                seeds.put(name, seed());
             }
             keys.add(shown(JsonObject.of("name", name), secret == null ? made.key() : null));
         }
@@ -135,10 +152,15 @@ public final class KeyHandlers {
         Key key = tenant == null ? null : tenant.keys().get(name);
         boolean ofDevice = key != null && key.isOfDevice();
         String secret = body == null ? null : body.getString("secret");
+        GeneratedSecrets generator = generator(request);
+        Principal caller = request.caller().tenant();
+        if (oldValidMs == 0 && caller != null && caller.keyName().equals(name)) {
+            generator.endsCredential();
+        }
         KeyMaterial.Made made = secret != null
                 ? RequestReader.supplied(secret, ofDevice, "secret")
-                : ofDevice ? material.makeForDevice() : material.make();
-        Boolean supplied = secret == null ? null : Boolean.TRUE;
+                : generator.make(ofDevice ? KeyMaterial.Kind.DEVICE_KEY : KeyMaterial.Kind.KEY, name);
+        Boolean supplied = secret != null || countsAsSupplied(generator) ? Boolean.TRUE : null;
         Key.Signing signing = key == null ? null : key.signing();
         String sealed =
                 tenant == null || signing == null ? null : secrets.seal(tenant.id(), signing.accessKeyId(), made.key());

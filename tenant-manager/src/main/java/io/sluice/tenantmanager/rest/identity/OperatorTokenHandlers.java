@@ -1,11 +1,14 @@
 package io.sluice.tenantmanager.rest.identity;
 
+import io.sluice.protocol.FormatFeature;
+import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.identity.OperatorRole;
 import io.sluice.tenantmanager.control.identity.OperatorToken;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.KeyMaterial;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.GeneratedSecrets;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonObject;
@@ -14,15 +17,16 @@ import java.util.concurrent.TimeUnit;
 
 /** Operators with names, and their tokens. */
 final class OperatorTokenHandlers {
-    private static final String PREFIX = "slo_";
     private static final long DEFAULT_VALID_MS = TimeUnit.DAYS.toMillis(90);
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
 
     private final ControlState state;
     private final ChangeResponder changes;
+    private final ClusterKeys clusterKeys;
     private final KeyMaterial material = new KeyMaterial();
 
-    OperatorTokenHandlers(ControlState state, ChangeResponder changes) {
+    OperatorTokenHandlers(ControlState state, ChangeResponder changes, ClusterKeys clusterKeys) {
+        this.clusterKeys = clusterKeys;
         this.state = state;
         this.changes = changes;
     }
@@ -36,24 +40,39 @@ final class OperatorTokenHandlers {
 
     void make(Request request) {
         JsonObject body = request.body();
-        KeyMaterial.Made made = material.make(PREFIX);
+        KeyMaterial.Made made = new GeneratedSecrets(request, clusterKeys, material)
+                .make(KeyMaterial.Kind.OPERATOR_TOKEN, body.getString("name"));
         var command = new IdentityCommand.AddOperator(
                 body.getString("name"),
                 OperatorRole.of(body.getString("role")),
                 made.hash(),
                 body.getLong("validMs", DEFAULT_VALID_MS));
-        changes.run(request, command, done -> view(command.name()).put("token", made.key()));
+        run(request, command, command.name(), made);
     }
 
     void rotate(Request request) {
         JsonObject body = Objects.requireNonNullElseGet(request.body(), JsonObject::new);
-        KeyMaterial.Made made = material.make(PREFIX);
+        GeneratedSecrets generator = new GeneratedSecrets(request, clusterKeys, material);
+        KeyMaterial.Made made = generator.make(KeyMaterial.Kind.OPERATOR_TOKEN, request.path("operator"));
         var command = new IdentityCommand.RotateOperator(
                 request.path("operator"),
                 made.hash(),
                 body.getLong("validMs", DEFAULT_VALID_MS),
                 body.getLong("oldValidMs", DEFAULT_OLD_VALID_MS));
-        changes.run(request, command, done -> view(command.name()).put("token", made.key()));
+        if (command.oldValidMs() == 0 && request.caller().name().equals(command.name())) {
+            generator.endsCredential();
+        }
+        run(request, command, command.name(), made);
+    }
+
+    /** The machine of an older format takes a repetition for a new request, so that is not logged. */
+    private void run(Request request, IdentityCommand command, String name, KeyMaterial.Made made) {
+        if (!state.has(FormatFeature.REPEATED_OPERATOR_TOKENS)
+                && state.identities().hasToken(name, made.hash())) {
+            changes.unchanged(request, 200, view(name).put("token", made.key()));
+        } else {
+            changes.run(request, command, done -> view(name).put("token", made.key()));
+        }
     }
 
     void revoke(Request request) {

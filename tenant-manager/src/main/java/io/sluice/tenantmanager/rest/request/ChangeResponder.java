@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.rest.request;
 
+import io.sluice.log.api.NotLeaderException;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -91,7 +92,7 @@ public final class ChangeResponder {
 
     /** Answers a request that repeats what is in force, and so needs no command. */
     public void unchanged(Request request, int status, JsonObject view) {
-        Done nothing = new Done(false, null, List.of(), List.of(), List.of(), 0);
+        Done nothing = new Done(false, null, List.of(), List.of(), 0);
         if (request.dryRun()) {
             request.answer(200, preview(nothing, List.of()));
         } else {
@@ -230,6 +231,12 @@ public final class ChangeResponder {
                     request.ctx().request().method(),
                     request.ctx().request().path(),
                     failure);
+        }
+        GeneratedSecrets secrets = GeneratedSecrets.of(request);
+        boolean saysNothingChanged = request.caller().isOperator() && failure instanceof NotLeaderException;
+        if (secrets != null && problem.status() == 503 && !saysNothingChanged) {
+            secrets.refuseAsUnknown();
+            return;
         }
         // Names of nodes and the like are not for tenants.
         request.refuse(

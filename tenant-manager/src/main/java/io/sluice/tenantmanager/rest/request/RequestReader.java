@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +33,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestReader {
     private final KeyMaterial material;
+    private final Function<String, KeyMaterial.Made> generator;
     private final Map<String, String> keys = new TreeMap<>();
 
+    /** For a request whose response shows no secret. */
     public RequestReader(KeyMaterial material) {
         this.material = material;
+        this.generator = name -> material.make();
     }
 
-    /** The secrets that were generated while reading, by name; to be shown for the names that turn out to be new. */
+    public RequestReader(KeyMaterial material, GeneratedSecrets secrets) {
+        this.material = material;
+        this.generator = name -> secrets.make(KeyMaterial.Kind.KEY, name);
+    }
+
+    /** The secrets that were generated while reading, by name; to be shown for the keys that turn out to have them. */
     public Map<String, String> keys() {
         return keys;
     }
@@ -171,14 +180,14 @@ public final class RequestReader {
 
     public KeySpec key(JsonObject body, String field) {
         List<String> permissions = permissions(body, field);
-        KeyMaterial.Made made = material.make();
         String name = body.getString("name");
         Key.Expiry expiry = expiry(body.getJsonObject("expiry"));
         String secret = body.getString("secret");
         if (secret != null) {
-            return new KeySpec(
-                    name, supplied(secret, false, field + "secret").hash(), permissions, expiry, made.hash());
+            String hash = supplied(secret, false, field + "secret").hash();
+            return new KeySpec(name, hash, permissions, expiry, material.make().hash());
         }
+        KeyMaterial.Made made = generator.apply(name);
         keys.put(name, made.key());
         return new KeySpec(name, made.hash(), permissions, expiry);
     }

@@ -3,6 +3,7 @@ package io.sluice.tenantmanager.rest.tenants;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.admission.AdmissionControl;
 import io.sluice.tenantmanager.admission.Usage;
+import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.LimitCommand;
@@ -20,11 +21,13 @@ import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.rest.identity.IdentityBodies;
 import io.sluice.tenantmanager.rest.request.AssumptionBodies;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
+import io.sluice.tenantmanager.rest.request.GeneratedSecrets;
 import io.sluice.tenantmanager.rest.request.LimitRuleBodies;
 import io.sluice.tenantmanager.rest.request.Problem;
 import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.RequestReader;
 import io.sluice.tenantmanager.rest.request.Views;
+import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonArray;
@@ -49,17 +52,19 @@ public final class TenantHandlers {
     private final HeapList heap;
     private final DataShards shards;
     private final ClusterView cluster;
+    private final ClusterKeys clusterKeys;
     private final KeyMaterial material = new KeyMaterial();
     private final IdentityBodies identityBodies = new IdentityBodies();
 
     public TenantHandlers(
-            ControlState state,
+            ControlService control,
             ChangeResponder changes,
             AdmissionControl admission,
             HeapList heap,
             DataShards shards,
             ClusterView cluster) {
-        this.state = state;
+        this.state = control.state();
+        this.clusterKeys = control.secrets().keys();
         this.changes = changes;
         this.expiry = new ExpiryHandlers(state, changes, shards);
         this.admission = admission;
@@ -102,7 +107,7 @@ public final class TenantHandlers {
     }
 
     public void put(Request request) {
-        RequestReader reader = new RequestReader(material);
+        RequestReader reader = new RequestReader(material, new GeneratedSecrets(request, clusterKeys, material));
         boolean exact = request.isTrue("exact");
         JsonObject body = exact ? TenantDeclarations.complete(request.body()) : request.body();
         TenantRecord before = state.tenant(request.path("tenant"));
@@ -131,7 +136,7 @@ public final class TenantHandlers {
     /** The command names no setting and no unchanged key, so it cannot undo what an operator changes meanwhile. */
     public void putDefinition(Request request) {
         TenantRecord tenant = request.tenant(state);
-        RequestReader reader = new RequestReader(material);
+        RequestReader reader = new RequestReader(material, new GeneratedSecrets(request, clusterKeys, material));
         JsonObject body = request.body();
         TenantDeclarations.checkSigning(tenant, body);
         warnOfIgnoredEdits(request, tenant);
@@ -325,13 +330,20 @@ public final class TenantHandlers {
     private JsonObject onboarded(Done done, Map<String, String> made) {
         JsonObject view = withEndpoints(now(done));
         for (Object item : view.getJsonArray("keys", new JsonArray())) {
-            if (item instanceof JsonObject key
-                    && done.createdKeys().contains(key.getString("name"))
-                    && made.containsKey(key.getString("name"))) {
-                key.put("key", made.get(key.getString("name")));
+            if (item instanceof JsonObject key) {
+                String secret = made.get(key.getString("name"));
+                if (secret != null && hasSecret(done.tenant(), key.getString("name"), secret)) {
+                    key.put("key", secret);
+                }
             }
         }
         return view;
+    }
+
+    /** True if this request has created the key, or an earlier one that it repeats. */
+    private static boolean hasSecret(@Nullable TenantRecord tenant, String name, String secret) {
+        Key key = tenant == null ? null : tenant.keys().get(name);
+        return key != null && key.hasSecret(KeyMaterial.of(secret).hash());
     }
 
     /** Those of this node, unless it takes no clients. */
