@@ -68,7 +68,6 @@ class RepeatedSecretsTest {
                 "key rotate acme app",
                 "key create-devices acme -p publish:*/* --names DIR/names",
                 "operator create ann --role admin",
-                "operator rotate ann",
                 "apply --file DIR/acme.json"
             })
     void aLostResponseIsRequestedAgainWithTheSameToken(String line, @TempDir Path directory) throws IOException {
@@ -90,6 +89,23 @@ class RepeatedSecretsTest {
         assertThat(error).contains("run the same command with " + option).doesNotContain("send the header");
         assertThat(printed(line + " " + option, 0)).contains("slk_x");
         assertThat(tokens).hasSize(6).containsOnly(tokens.get(0));
+    }
+
+    @Test
+    void anOperatorsTokenIsRotatedAgainOnlyOnRequest() {
+        lostCount = 1;
+        String error = printed("operator rotate ann", 1);
+        String option = "--retry-token " + tokens.get(0);
+        assertThat(error).contains(option);
+        assertThat(printed("operator rotate ann " + option, 0)).contains("slk_x");
+        assertThat(tokens).hasSize(2).containsOnly(tokens.get(0));
+    }
+
+    @Test
+    void aRefusedRepetitionStillSaysThatTheOutcomeIsUnknown() {
+        lostCount = 1;
+        made = ScriptedAdminServer.UNAUTHENTICATED;
+        assertThat(printed("key rotate acme app", 1)).contains("wrong key", "it is not known", "--retry-token");
     }
 
     @Test

@@ -17,6 +17,8 @@ final class ScriptedAdminServer implements AutoCloseable {
     /** An answer that says that the outcome is unknown, as to a request that generates a secret. */
     static final String UNKNOWN = "{\"detail\":\"send the header\"}";
 
+    static final String UNAUTHENTICATED = "{\"detail\":\"wrong key\"}";
+
     private static final String RETRY_TOKEN = "sluice-retry-token:";
 
     /** Of the latest request; empty if it has none. */
@@ -71,6 +73,7 @@ final class ScriptedAdminServer implements AutoCloseable {
             return;
         }
         String status = answer.equals(UNKNOWN) ? "503 Unavailable\r\n" + RETRY_TOKEN + retryToken : "200 OK";
+        status = answer.equals(UNAUTHENTICATED) ? "401 Unauthorized" : status;
         socket.getOutputStream()
                 .write(("HTTP/1.1 " + status + "\r\nContent-Length: " + answer.length()
                                 + "\r\nConnection: close\r\n\r\n" + answer)

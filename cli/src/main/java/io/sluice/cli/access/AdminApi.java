@@ -36,6 +36,7 @@ public final class AdminApi {
     private static final String OR_OTHER_PORT =
             "; if the port is that of another protocol, give the HTTP port (7611 unless set otherwise)";
     private static final String RETRY_TOKEN = "Sluice-Retry-Token";
+    private static final String UNKNOWN = "; it is not known whether an attempt has made the change: ";
     /** With a second between them, they outlast an election. */
     private static final int MAX_ATTEMPTS = 5;
 
@@ -194,6 +195,10 @@ public final class AdminApi {
      * @param remedy how to get the secrets if no attempt succeeds
      */
     public JsonNode generate(String method, String path, JsonNode body, String token, String remedy) {
+        return generate(method, path, body, token, remedy, MAX_ATTEMPTS);
+    }
+
+    JsonNode generate(String method, String path, JsonNode body, String token, String remedy, int maxAttempts) {
         HttpRequest request =
                 request(method, path, body).header(RETRY_TOKEN, token).build();
         long endNs = System.nanoTime() + TIMEOUT.toNanos() * 2;
@@ -208,13 +213,16 @@ public final class AdminApi {
                         ? "the cluster has not confirmed the change"
                         : refusal(response.statusCode(), parse(response.body())).getMessage();
             } catch (CliException e) {
-                if (!(e.getCause() instanceof IOException failure) || attempt == 1 && isUnsent(failure)) {
+                boolean isFinal = !(e.getCause() instanceof IOException);
+                if (attempt == 1 && (isFinal || isUnsent((IOException) e.getCause()))) {
                     throw e;
+                } else if (isFinal) {
+                    throw CliException.refused(503, e.getMessage() + UNKNOWN + remedy);
                 }
                 cause = e.getMessage();
             }
-            if (attempt == MAX_ATTEMPTS || System.nanoTime() - endNs > 0) {
-                throw CliException.refused(503, cause + "; it is not known whether the change was made: " + remedy);
+            if (attempt == maxAttempts || System.nanoTime() - endNs > 0) {
+                throw CliException.refused(503, cause + UNKNOWN + remedy);
             }
             notes.accept(cause + "; sending the request again");
             pause();

@@ -10,6 +10,7 @@ import picocli.CommandLine.Option;
 /** Lets a command that generates a secret continue an earlier run whose outcome is unknown. */
 public final class RetryOption {
     private static final int TOKEN_BYTES = 20;
+    private static final String REMEDY = "to get its secret, run the same command with --retry-token ";
 
     @Option(
             names = "--retry-token",
@@ -26,11 +27,20 @@ public final class RetryOption {
 
     /** See {@link AdminApi#generate}. */
     public JsonNode send(AdminApi api, String method, String path, JsonNode body) {
+        String token = token();
+        return api.generate(method, path, body, token, REMEDY + token);
+    }
+
+    /** For a request that a cluster before format 7 would apply twice if its repetition came at once. */
+    public JsonNode postOnce(AdminApi api, String path, JsonNode body) {
+        String token = token();
+        return api.generate("POST", path, body, token, REMEDY + token, 1);
+    }
+
+    private String token() {
         if (given != null && !given.matches("[\\w-]+")) {
             throw CliException.usage("--retry-token: give the token that the error of the earlier run named");
         }
-        String token = given == null ? newToken() : given;
-        return api.generate(
-                method, path, body, token, "to get its secret, run the same command with --retry-token " + token);
+        return given == null ? newToken() : given;
     }
 }

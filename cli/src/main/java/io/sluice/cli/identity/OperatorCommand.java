@@ -64,7 +64,7 @@ public final class OperatorCommand extends CommandGroup {
                 .createObjectNode()
                 .put("validMs", Durations.toMs("--valid", valid))
                 .put("oldValidMs", Durations.toMs("--old-valid", oldValid));
-        show(admin, retry.send(admin.api(), "POST", AdminApi.path("operators", name, "rotate"), body));
+        show(admin, retry.postOnce(admin.api(), AdminApi.path("operators", name, "rotate"), body));
     }
 
     @Command(description = "Revoke an operator.")

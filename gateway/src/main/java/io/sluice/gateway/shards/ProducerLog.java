@@ -132,6 +132,11 @@ public final class ProducerLog {
         return firstSequence == nextSequence;
     }
 
+    /** Whether a sequence waits for its outcome from another partition. */
+    public boolean hasForwarded() {
+        return !forwarded.isEmpty();
+    }
+
     public boolean isIdle() {
         return unresolved.isEmpty() && forwarded.isEmpty() && skip == null;
     }

@@ -47,6 +47,7 @@ public final class ClusterClock {
     private final LongSupplier steadyMs;
     private final Map<String, Received> readings = new TreeMap<>();
     private int voterCount;
+    private long begunMs;
     private boolean confirmed;
     /** The steady time at which to warn that the time is provisional. */
     private long warnAtMs = NEVER;
@@ -164,6 +165,7 @@ public final class ClusterClock {
         }
         // Of two middle clocks, take the earlier one: the time can step forward later, but never back.
         long timeMs = lowerMedian(running.isEmpty() ? wallClocks(nowMs) : running);
+        begunMs = nowMs;
         warnAtMs = nowMs + PROVISIONAL_WARNING_MS;
         course = new Course(confirm(timeMs, nowMs), nowMs, 0);
         return true;
@@ -197,7 +199,7 @@ public final class ClusterClock {
         if (agreed.isEmpty()) {
             agreed = wallClocks(nowMs);
             // A node that cannot step would fall behind the shared token buckets, and could not refill them.
-            boolean waits = lowerMedian(agreed) - timeMs > AGREEMENT_MS && !allCanStep();
+            boolean waits = lowerMedian(agreed) - timeMs > AGREEMENT_MS && !allCanStep(nowMs);
             if (waits || !majorityAgrees(agreed)) {
                 return timeMs;
             }
@@ -214,8 +216,10 @@ public final class ClusterClock {
         return timeMs;
     }
 
-    private boolean allCanStep() {
-        return readings.values().stream().noneMatch(each -> each.reading.status == Status.UNREPORTED);
+    /** A node that has just started may not have heard all running nodes yet. */
+    private boolean allCanStep(long nowMs) {
+        boolean hasHeardAll = readings.size() + 1 >= voterCount || nowMs - begunMs >= FRESH_MS;
+        return hasHeardAll && readings.values().stream().noneMatch(each -> each.reading.status == Status.UNREPORTED);
     }
 
     /** A majority is one of the voters, or of the running nodes if those are more. It always includes the median. */

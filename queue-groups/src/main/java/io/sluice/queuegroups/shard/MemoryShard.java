@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
+import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
@@ -44,6 +45,7 @@ final class MemoryShard {
     private static final int INDEX_RANGE_BITS = 32;
 
     private final NodeParts node;
+    private final ReplicatedLog homeLog;
     private final ShardStateMachine machine;
     private final MemoryShardLog log;
     private final MemoryRoom room;
@@ -72,6 +74,7 @@ final class MemoryShard {
         LogClock clock = new LogClock(
                 ShardReplica.name(shard), home.clock(), env.clocks().steadyNs());
         this.node = node;
+        this.homeLog = home.log();
         this.machine = new ShardStateMachine(
                 ShardReplica.limits(env), clock, env.clocks().steadyNs());
         this.log = new MemoryShardLog(
@@ -136,7 +139,14 @@ final class MemoryShard {
     }
 
     void received(Message<Object> message) {
-        defined.onComplete(done -> serve(message));
+        // The leader may be replaced while a request waits. Its sender then retransmits it.
+        defined.onComplete(done -> {
+            if (homeLog.isLeader()) {
+                serve(message);
+            } else if (message.body() instanceof ShardAsk) {
+                message.fail(ErrorCode.UNAVAILABLE.wire(), MemoryShardHost.NO_LEADER);
+            }
+        });
     }
 
     private void serve(Message<Object> message) {

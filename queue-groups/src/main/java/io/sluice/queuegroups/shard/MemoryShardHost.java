@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemoryShardHost {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryShardHost.class);
-    private static final String NO_LEADER = "the queue group's shard does not lead here; retry";
+    static final String NO_LEADER = "the queue group's shard does not lead here; retry";
 
     private final ShardReplica home;
     private final NodeParts node;

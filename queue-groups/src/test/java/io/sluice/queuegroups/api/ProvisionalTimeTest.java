@@ -159,6 +159,16 @@ class ProvisionalTimeTest {
     }
 
     @Test
+    void startingNodeDoesNotStepBeforeItCanHaveHeardANodeOfFormat6() {
+        Node second = start("n2", 0);
+        second.clock.recordReading("n1", new Reading(trueMs, trueMs - HOUR_MS, Status.PROVISIONAL));
+
+        assertThat(second.clock.begin(others("n2"), false)).isTrue();
+
+        assertThat(second.clock.read()).isEqualTo(new Reading(trueMs, trueMs - HOUR_MS, Status.PROVISIONAL));
+    }
+
+    @Test
     void rightTimeIsConfirmedBesideNodesOfFormat6() {
         start("n1", 0).isFormat6 = true;
         start("n2", -HOUR_MS).isFormat6 = true;

@@ -237,6 +237,11 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
 
     @Override
     public boolean mayBeLost() {
+        // A replacement would have to wait for the forwarded sequences, for as long as their partition is away.
+        return hasLapsed() && !log.hasForwarded();
+    }
+
+    private boolean hasLapsed() {
         return groupReturned || lapseCount != scope.shards.lapseCount(route.shard());
     }
 
@@ -309,6 +314,10 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
             writer.onConfirmed(log, confirmed, onResolved);
         } else if (event instanceof ShardEvent.Forwarding forwarding) {
             onResolved(log.forwarding(forwarding.firstSequence(), forwarding.lastSequence()));
+            if (state == State.OPEN && hasLapsed()) {
+                // Publishes that wait for a replacement can go on.
+                client.creditRaised(window.limit());
+            }
         } else if (event instanceof ShardEvent.Rejected rejected) {
             writer.onRejected(log, rejected, onResolved);
         } else if (event instanceof ShardEvent.Returned returned) {

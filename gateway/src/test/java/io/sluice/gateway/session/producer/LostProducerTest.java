@@ -17,6 +17,7 @@ import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.tenantmanager.api.Credential;
 import io.sluice.tenantmanager.api.TenantChange;
@@ -137,6 +138,25 @@ final class LostProducerTest implements ClientLink, HeldPublishers.Callbacks {
         publish("c");
         assertThat(outcomes).last().isEqualTo("c");
         assertStored(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPartitionThatIsAwayHoldsNoOtherPublishAfterAPause(boolean knownBefore) {
+        harness.shards.drop(ShardEvent.Confirmed.class, 1);
+        harness.shards.lose(CommandType.SKIP_SEQUENCES, 100);
+        publish("b");
+        ShardEvent forwarding =
+                new ShardEvent.Forwarding(harness.shards.last(CommandType.PUBLISH).sender(), 2, 2);
+        if (knownBefore) {
+            harness.shards.announce(forwarding);
+            harness.time.run();
+        }
+        harness.time.take(harness.shards.gatewayLostMs() * 1_000_000L);
+        publish("c");
+        harness.shards.announce(forwarding);
+        harness.time.run();
+        assertThat(outcomes).containsExactly("a", "c");
     }
 
     @Test
