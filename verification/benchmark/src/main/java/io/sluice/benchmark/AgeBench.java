@@ -5,6 +5,7 @@ import io.sluice.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -164,11 +165,11 @@ final class AgeBench implements Callable<Integer> {
                 sleepUntil(startNs, (period + 0.3) * periodSeconds);
                 backups.take(platform.nodes().node(0));
                 sleepUntil(startNs, (period + 0.7) * periodSeconds);
-                if (nodeCount > 1) {
-                    platform.restart(1 + period % (nodeCount - 1));
-                } else if (3L * period * periodSeconds < 60L * minutes) {
+                if (nodeCount > 1 || 3L * period * periodSeconds < 60L * minutes) {
+                    // A sample pauses the node, which must not count as recovery.
                     synchronized (turn) {
-                        platform.restart(0);
+                        platform.restart(nodeCount > 1 ? 1 + period % (nodeCount - 1) : 0);
+                        platform.awaitRecovery();
                     }
                 }
             }
@@ -184,6 +185,10 @@ final class AgeBench implements Callable<Integer> {
         long startNs = System.nanoTime();
         double stepSeconds = (double) periodSeconds / SAMPLES_PER_PERIOD;
         for (int step = 1; step * stepSeconds <= 60L * minutes; step++) {
+            if (System.nanoTime() - startNs > step * stepSeconds * 1e9) {
+                // A restart has delayed the sample before this one, so there is nothing to measure.
+                continue;
+            }
             platform.latencies().reset();
             long fromNs = System.nanoTime();
             long fromMs = System.currentTimeMillis();
@@ -241,8 +246,10 @@ final class AgeBench implements Callable<Integer> {
         boolean judged = 60L * minutes >= (long) JUDGED_PERIODS * periodSeconds;
         List<String> growing = judged ? figures.growing() : List.of();
         Map<String, Long> failures = platform.failures();
+        List<String> tables = new ArrayList<>(platform.recovery().finish());
+        tables.addAll(figures.table());
         Report.print(
-                figures.table(),
+                tables,
                 "%s.%n%s%nRefused outside of restarts: %s. Still growing: %s. The plot is in %s."
                         .formatted(
                                 setting,

@@ -1,6 +1,8 @@
 package io.sluice.benchmark;
 
+import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;
+import io.sluice.client.ClientState;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
@@ -17,11 +19,32 @@ final class AgeBinary implements AgeProtocol {
     private static final List<String> FORMS = List.of("stream", "work", "topic");
 
     @Override
+    public String name() {
+        return "Java";
+    }
+
+    @Override
     public String form(int number) {
         return FORMS.get(number % FORMS.size());
     }
 
-    static SluiceClient connect(Login login) {
+    private static SluiceClient connect(Login login) {
+        return connect(login, ClientListener.NONE);
+    }
+
+    /** Opens a connection that neither publishes nor consumes. */
+    static SluiceClient idle(Login login) {
+        return connect(login, new ClientListener() {
+            @Override
+            public void onStateChange(ClientState state) {
+                if (state != ClientState.CLOSED) {
+                    login.client().connected(state == ClientState.CONNECTED);
+                }
+            }
+        });
+    }
+
+    private static SluiceClient connect(Login login, ClientListener listener) {
         return VertxSluice.connect(
                 login.vertx(),
                 ClientOptions.builder()
@@ -29,6 +52,7 @@ final class AgeBinary implements AgeProtocol {
                         .tenant(login.tenant())
                         .key(login.key())
                         .name("age")
+                        .listener(listener)
                         .build());
     }
 

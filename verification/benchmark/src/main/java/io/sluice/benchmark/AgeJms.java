@@ -25,6 +25,11 @@ final class AgeJms implements AgeProtocol {
     }
 
     @Override
+    public String name() {
+        return "AMQP 1.0";
+    }
+
+    @Override
     public Publishing publisher(Login login, List<AgeQueue> queues) throws JMSException {
         Connection connection = connect(login);
         Map<AgeQueue, MessageProducer> producers = new HashMap<>();

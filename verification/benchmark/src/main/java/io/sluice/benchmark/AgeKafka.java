@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 /** Kafka's Java client. A consumer goes on at the offsets of the one before it. */
 final class AgeKafka implements AgeProtocol {
     @Override
+    public String name() {
+        return "Kafka";
+    }
+
+    @Override
     public String form(int number) {
         return "stream";
     }

@@ -80,6 +80,11 @@ final class AgeMqtt implements AgeProtocol {
     }
 
     @Override
+    public String name() {
+        return "MQTT";
+    }
+
+    @Override
     public Publishing publisher(Login login, List<AgeQueue> queues) throws MqttException {
         MqttAsyncClient client = connect(login, List.of());
         return new Publishing() {

@@ -10,8 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -19,7 +23,7 @@ import org.HdrHistogram.Recorder;
 
 /** The tenants of {@link AgeBench} and their clients, which publish single messages at a steady rate. */
 final class AgePlatform implements AutoCloseable {
-    private static final int CONNECTING_THREADS = 8;
+    private static final int STARTING_THREADS = 8;
     private static final long KEEP_EVERY_MS = 200;
     private static final long SETTLE_MS = 30_000;
     private static final long PATIENCE_MS = 300_000;
@@ -30,8 +34,9 @@ final class AgePlatform implements AutoCloseable {
     private final Shape shape;
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final Recorder latencies = new Recorder(3);
+    private final AgeRecovery recovery = new AgeRecovery(System::nanoTime);
     private final List<AgeTenant> tenants = new ArrayList<>();
-    private final ExecutorService connecting = Executors.newFixedThreadPool(CONNECTING_THREADS);
+    private final ExecutorService starting = Executors.newFixedThreadPool(STARTING_THREADS);
     private final ExecutorService drivers = Executors.newCachedThreadPool();
     private final Map<String, Long> failures = new TreeMap<>();
     private volatile long startNs = Long.MIN_VALUE;
@@ -63,6 +68,10 @@ final class AgePlatform implements AutoCloseable {
         return latencies;
     }
 
+    AgeRecovery recovery() {
+        return recovery;
+    }
+
     /** The nodes that run, beginning with another one for each number. All of them if none runs. */
     List<LocalNode> nodesFrom(int number) {
         List<LocalNode> all = IntStream.range(0, nodes.size())
@@ -74,9 +83,7 @@ final class AgePlatform implements AutoCloseable {
 
     /** Makes the tenants, connects their clients, and begins to publish. */
     void start(List<AgeProtocol> protocols) throws IOException, InterruptedException {
-        for (int i = 0; i < shape.tenantCount; i++) {
-            tenants.add(new AgeTenant(this, i, protocols.get(i % protocols.size())));
-        }
+        onboard(protocols);
         Report.progress(shape.tenantCount + " tenants are made; their clients connect");
         drivers.execute(this::keepClients);
         long deadlineMs = System.currentTimeMillis() + PATIENCE_MS;
@@ -94,11 +101,27 @@ final class AgePlatform implements AutoCloseable {
         }
     }
 
+    private void onboard(List<AgeProtocol> protocols) throws IOException, InterruptedException {
+        List<Callable<AgeTenant>> each = IntStream.range(0, shape.tenantCount)
+                .<Callable<AgeTenant>>mapToObj(i -> () -> new AgeTenant(this, i, protocols.get(i % protocols.size())))
+                .toList();
+        try {
+            for (Future<AgeTenant> tenant : starting.invokeAll(each)) {
+                tenants.add(tenant.get());
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("a tenant could not be created: " + e.getCause(), e);
+        }
+    }
+
     private void keepClients() {
         while (!closed) {
-            double periods = startNs == Long.MIN_VALUE ? 0 : (System.nanoTime() - startNs) / 1e6 / shape.periodMs;
+            boolean hasStarted = startNs != Long.MIN_VALUE;
+            double periods = hasStarted ? (System.nanoTime() - startNs) / 1e6 / shape.periodMs : 0;
+            // Clients are separate programs, so one that blocks while it reconnects must not keep others waiting.
+            Executor threads = hasStarted ? drivers : starting;
             for (int i = 0; i < tenants.size(); i++) {
-                tenants.get(i).keep(periods + (double) i / tenants.size(), draining, connecting);
+                tenants.get(i).keep(periods + (double) i / tenants.size(), draining, threads);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(KEEP_EVERY_MS));
         }
@@ -117,9 +140,20 @@ final class AgePlatform implements AutoCloseable {
     /** Kills a node and starts it again. Failures of clients are expected until it has been back for a while. */
     void restart(int node) throws IOException {
         excusedUntilMs = Long.MAX_VALUE;
+        Report.progress("node n" + (node + 1) + " is killed");
+        recovery.killing("n" + (node + 1));
         nodes.kill(node);
+        recovery.killed();
         nodes.start(node);
+        recovery.ready();
         excusedUntilMs = System.currentTimeMillis() + SETTLE_MS;
+    }
+
+    /** Waits until all clients work again after a restart, but not beyond the time in which failures are expected. */
+    void awaitRecovery() throws InterruptedException {
+        while (!recovery.isComplete() && System.currentTimeMillis() < excusedUntilMs) {
+            Thread.sleep(KEEP_EVERY_MS);
+        }
     }
 
     /** Whether a node was down or settling at any time since then. */
@@ -170,6 +204,6 @@ final class AgePlatform implements AutoCloseable {
     public void close() {
         closed = true;
         drivers.shutdown();
-        connecting.shutdownNow();
+        starting.shutdownNow();
     }
 }

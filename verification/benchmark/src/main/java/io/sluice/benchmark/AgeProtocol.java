@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** How the clients of one protocol publish and consume in {@link AgeBench}. All queues are in the group {@code g}. */
 interface AgeProtocol {
+    /** Returns the protocol's name in reports. */
+    String name();
+
     /** Returns the form of a tenant's queue. */
     default String form(int number) {
         return "work";
@@ -28,8 +31,16 @@ interface AgeProtocol {
     /**
      * @param nodes the first one is for clients that take only one
      * @param lost to be run when the connection has ended and does not come back by itself
+     * @param client is told of the connections of a Java client
      */
-    record Login(String tenant, String key, String accessKeyId, List<LocalNode> nodes, Vertx vertx, Runnable lost) {
+    record Login(
+            String tenant,
+            String key,
+            String accessKeyId,
+            List<LocalNode> nodes,
+            Vertx vertx,
+            Runnable lost,
+            AgeRecovery.Client client) {
         String address(String scheme) {
             return nodes.get(0).address(scheme);
         }

@@ -21,6 +21,7 @@ final class AgeQueue {
     volatile long nextOffset = -1;
 
     private final Recorder latencies;
+    private final AgeRecovery.Client consumer;
     private final DeliveryChecker checker = new DeliveryChecker();
     private final BitSet confirmed = new BitSet();
     private final byte mark;
@@ -47,7 +48,8 @@ final class AgeQueue {
     }
 
     /** @param mark tells its messages from those of most other queues */
-    AgeQueue(String name, String form, boolean neglected, Recorder latencies, int mark) {
+    AgeQueue(String name, String form, boolean neglected, Recorder latencies, AgeRecovery.Client consumer, int mark) {
+        this.consumer = consumer;
         this.name = name;
         this.form = form;
         this.neglected = neglected;
@@ -78,6 +80,7 @@ final class AgeQueue {
             return;
         }
         checker.onDelivery(Numbered.number(view), mayRepeat ? 2 : 1);
+        consumer.completed(Numbered.intendedNs(view), !neglected);
         if (!neglected) {
             latencies.recordValue(Math.max(0, System.nanoTime() - Numbered.intendedNs(view)));
         }

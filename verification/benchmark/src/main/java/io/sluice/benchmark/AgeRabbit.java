@@ -32,6 +32,11 @@ final class AgeRabbit implements AgeProtocol {
     }
 
     @Override
+    public String name() {
+        return "AMQP 0-9-1";
+    }
+
+    @Override
     public Publishing publisher(Login login, List<AgeQueue> queues) throws IOException, TimeoutException {
         Connection connection = connect(login);
         Channel channel = connection.createChannel();

@@ -29,6 +29,11 @@ final class AgeSqs implements AgeProtocol {
     }
 
     @Override
+    public String name() {
+        return "SQS";
+    }
+
+    @Override
     public Publishing publisher(Login login, List<AgeQueue> queues) {
         SqsCaller caller = connect(login, PUBLISHER_CONNECTIONS);
         // The open requests, and one for the publisher until it is closed.
@@ -42,6 +47,8 @@ final class AgeSqs implements AgeProtocol {
                                 parameters(login, queue)
                                         .put("MessageBody", Base64.getEncoder().encodeToString(body)))
                         .onComplete(sent -> outcome.accept(sent.cause()))
+                        // As behind a load balancer, the next requests go to a node that runs.
+                        .onFailure(failure -> login.lost().run())
                         .onComplete(sent -> close());
             }
 

@@ -29,6 +29,9 @@ final class AgeTenant {
     private final List<AgeLink<?>> links = new ArrayList<>();
     private final AgeLink<AgeProtocol.Publishing> publisher;
     private final AgeLink<?> mostlyDown;
+    private final AgeRecovery.Client publishing;
+    private final AgeRecovery.Client consuming;
+    private final AgeRecovery.Client neglecting;
     private final JsonObject key;
     private long round;
 
@@ -36,21 +39,27 @@ final class AgeTenant {
         this.platform = platform;
         this.number = number;
         this.name = "t" + number;
+        AgeRecovery recovery = platform.recovery();
+        this.publishing = recovery.add(protocol.name() + " publisher", false);
+        this.consuming = recovery.add(protocol.name() + " consumer", false);
+        this.neglecting = recovery.add(protocol.name() + " consumer", false);
         int count = platform.shape().queueCount();
         for (int i = 0; i < count; i++) {
             boolean neglected = i >= count - NEGLECTED_COUNT;
             // The last ones of the Java client are a work queue and a topic.
             String form = protocol.form(neglected ? count - i : i);
-            queues.add(new AgeQueue("q" + i, form, neglected, platform.latencies(), number + 7 * i));
+            AgeRecovery.Client consumer = neglected ? neglecting : consuming;
+            queues.add(new AgeQueue("q" + i, form, neglected, platform.latencies(), consumer, number + 7 * i));
         }
         this.key = onboard(platform.nodes().node(0));
         List<AgeQueue> prompt = queues.subList(0, count - NEGLECTED_COUNT);
         List<AgeQueue> neglected = queues.subList(count - NEGLECTED_COUNT, count);
-        this.publisher = link(lost -> protocol.publisher(login(lost), queues));
-        link(lost -> protocol.consumer(login(lost), prompt));
-        this.mostlyDown = link(lost -> protocol.consumer(login(lost), neglected));
+        this.publisher = link(lost -> protocol.publisher(login(lost, publishing), queues));
+        link(lost -> protocol.consumer(login(lost, consuming), prompt));
+        this.mostlyDown = link(lost -> protocol.consumer(login(lost, neglecting), neglected));
         for (int i = ACTIVE_CONNECTIONS; i < platform.shape().connectionCount(); i++) {
-            link(lost -> AgeBinary.connect(login(lost)));
+            AgeRecovery.Client idle = recovery.add("idle Java client", true);
+            link(lost -> AgeBinary.idle(login(lost, idle)));
         }
     }
 
@@ -94,15 +103,17 @@ final class AgeTenant {
         return queue.form.equals("work") ? options : options.put("subscriptions", JsonObject.of(SUBSCRIPTION, "#"));
     }
 
-    private AgeProtocol.Login login(Runnable lost) {
+    private AgeProtocol.Login login(Runnable lost, AgeRecovery.Client client) {
         String accessKeyId = key.getJsonObject("signing").getString("accessKeyId");
         return new AgeProtocol.Login(
-                name, key.getString("key"), accessKeyId, platform.nodesFrom(number), platform.vertx(), lost);
+                name, key.getString("key"), accessKeyId, platform.nodesFrom(number), platform.vertx(), lost, client);
     }
 
     /** Publishes one message, unless the publisher is not connected just now. */
     void publish(Random random, long intendedNs) {
-        int dice = random.nextInt(100);
+        // After a kill, a consumer must not seem slow only because no message is for it.
+        boolean isOneAwaited = consuming.isAwaited() != neglecting.isAwaited();
+        int dice = !isOneAwaited ? random.nextInt(100) : consuming.isAwaited() ? 0 : HOT_PERCENT;
         int promptCount = queues.size() - NEGLECTED_COUNT;
         int place = dice < HOT_PERCENT
                 ? 0
@@ -115,6 +126,7 @@ final class AgeTenant {
             client.publish(queue, body, failure -> {
                 if (failure == null) {
                     queue.confirmed(body);
+                    publishing.completed(intendedNs, true);
                 } else {
                     platform.failed(failure);
                 }
@@ -134,6 +146,7 @@ final class AgeTenant {
             links.forEach(AgeLink::replace);
         }
         boolean isUp = draining || periods % 1 > 2.0 / 3;
+        neglecting.wanted(isUp);
         links.forEach(link -> link.keep(isUp || !link.equals(mostlyDown), threads));
     }
 
