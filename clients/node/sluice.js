@@ -802,7 +802,7 @@ class Client {
         this.end(error);
         return;
       }
-      await this.pause(backoffMs(failures, error));
+      await this.pause(backoffMs(Math.min(failures, 4), error));
     }
   }
 

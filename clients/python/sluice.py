@@ -1162,7 +1162,7 @@ class Client:
             if _is_final(error):
                 self._end(error)
                 return
-            await asyncio.sleep(_backoff_s(failures, error))
+            await asyncio.sleep(_backoff_s(min(failures, 4), error))
             failures += 1
 
     async def _go_away(self, message):

@@ -62,7 +62,10 @@ final class Callbacks implements AutoCloseable {
     }
 
     private void tell(Runnable call) {
-        listenerCalls.execute(call);
+        // A call starts a thread, and a restart of a node makes all clients of a process call at once.
+        if (listener != ClientListener.NONE) {
+            listenerCalls.execute(call);
+        }
     }
 
     /** Whether nothing that is handed in will run any more. */

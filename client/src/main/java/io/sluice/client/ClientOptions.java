@@ -127,7 +127,7 @@ public record ClientOptions(
         private long connectTimeoutMs = 5_000;
         private int heartbeatMs = 10_000;
         private long minBackoffMs = 50;
-        private long maxBackoffMs = 5_000;
+        private long maxBackoffMs = 1_000;
         private int maxFrameBytes = 32 << 20;
         private int maxBodyBytes = 64 << 20;
         private ClientListener listener = ClientListener.NONE;

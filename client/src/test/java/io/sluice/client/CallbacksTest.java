@@ -30,6 +30,17 @@ class CallbacksTest {
     }
 
     @Test
+    void aClientWithoutAListenerStartsNoThreadWhenItReconnects() {
+        try (Callbacks callbacks = new Callbacks("unheard", ClientListener.NONE)) {
+            callbacks.state(ClientState.RECONNECTING);
+            callbacks.error(new IllegalStateException("the connection is lost"));
+
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .noneMatch(thread -> thread.getName().startsWith("sluice-unheard-"));
+        }
+    }
+
+    @Test
     void handlersThatWaitForEachOtherAllRun() throws Exception {
         int consumers = 300;
         CountDownLatch begun = new CountDownLatch(consumers);

@@ -15,6 +15,13 @@ class JitteredBackoffTest {
     }
 
     @Test
+    void byDefaultAClientTriesEverySecondHoweverLongItsNodeIsDown() {
+        ClientOptions options =
+                ClientOptions.builder().seeds("node:1").tenant("t").key("k").build();
+        assertThat(options.maxBackoffMs()).isEqualTo(1_000);
+    }
+
+    @Test
     void drawsFromTheUpperHalf() {
         assertThat(new JitteredBackoff(100, 100, () -> 0.0).nextMs()).isEqualTo(50);
     }
