@@ -56,6 +56,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     private Runnable giveUp = () -> {};
 
     private boolean hungUp;
+    private long setupNs;
 
     private enum State {
         GATHERING,
@@ -146,11 +147,16 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         state = State.LEAVING;
         EventExecutor newClients = channel.eventLoop();
         channel.deregister().addListener(done -> {
+            long beganNs = System.nanoTime();
             eventLoops.accept(channel);
             // Behind the setup, if there is one still, and after the loop has read from its clients again.
             EventExecutor loop = channel.eventLoop();
+            Runnable finish = () -> {
+                long turnNs = System.nanoTime() - beganNs;
+                newClients.execute(() -> queue.finished(setupNs, turnNs));
+            };
             loop.execute(() -> {
-                var unused = loop.schedule(() -> newClients.execute(queue::finished), 0, TimeUnit.NANOSECONDS);
+                var unused = loop.schedule(finish, 0, TimeUnit.NANOSECONDS);
             });
         });
     }
@@ -158,6 +164,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     /** With an event loop, Vert.x sets the connection up in here, and has the event told once more when it has. */
     @Override
     public void channelRegistered(ChannelHandlerContext context) {
+        long beganNs = System.nanoTime();
         if (state == State.LEAVING) {
             state = State.ENTERING;
             // Before the setup, which may stop reading for reasons of its own.
@@ -171,6 +178,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
             AcceptedSocket.of(context.channel()).isSetUp();
             context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
             context.pipeline().remove(this);
+            setupNs = System.nanoTime() - beganNs;
             if (hungUp) {
                 VertxSockets.abort(context.channel());
             }

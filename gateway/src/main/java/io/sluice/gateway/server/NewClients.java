@@ -44,8 +44,8 @@ public final class NewClients implements AutoCloseable {
         return new Place(
                 group,
                 loop,
-                new SetupQueue(MEMBERS_PER_LOOP * loopCount),
-                new SetupQueue(STRANGERS_PER_LOOP * loopCount));
+                new SetupQueue(MEMBERS_PER_LOOP, loopCount),
+                new SetupQueue(STRANGERS_PER_LOOP, loopCount));
     }
 
     /**

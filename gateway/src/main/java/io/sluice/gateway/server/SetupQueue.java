@@ -8,21 +8,32 @@ import java.util.concurrent.atomic.AtomicLong;
  * each owner, and the lines take turns. So nobody, however many clients he has, keeps the next one waiting for more
  * than one of them.
  *
- * <p>The event loops get only few at a time, so that a burst does not delay the clients that they serve.
+ * <p>The event loops get only few at a time, so that a burst does not delay the clients that they serve. A busy loop
+ * takes long to come back for the next ones, so it gets more at a time, until they take a third of its time.
  *
  * <p><em>Confined to:</em> the event loop of new clients.
  */
 final class SetupQueue {
+    /** A busy event loop gets at most so many times the usual number. */
+    static final int MAX_FACTOR = 16;
+
+    /** The number grows while set-ups take less than this part of an event loop's time. */
+    private static final int PARTS = 3;
+
     /** What waiting clients sent beyond a login before they hung up. Safe for any thread. */
     final AtomicLong keptBytes = new AtomicLong();
 
-    private final int maxUnderWay;
+    private final int perLoop;
+    private final int loopCount;
     private final RoundRobinTasks waiting = new RoundRobinTasks();
+    private int maxPerLoop;
     private int underWay;
 
-    /** @param maxUnderWay clients that the event loops have to set up at a time */
-    SetupQueue(int maxUnderWay) {
-        this.maxUnderWay = maxUnderWay;
+    /** @param perLoop clients that an event loop has to set up at a time, unless it is busy */
+    SetupQueue(int perLoop, int loopCount) {
+        this.perLoop = perLoop;
+        this.loopCount = loopCount;
+        this.maxPerLoop = perLoop;
     }
 
     /**
@@ -44,14 +55,23 @@ final class SetupQueue {
         return waiting.isEmpty();
     }
 
-    /** An event loop is through with a client: the next one has its turn. */
-    void finished() {
+    /**
+     * An event loop is through with a client: the next one has its turn.
+     *
+     * @param setupNs that the event loop worked for this client
+     * @param turnNs from the client's turn until the event loop was through with it
+     */
+    void finished(long setupNs, long turnNs) {
         underWay--;
+        boolean hasTime = setupNs > 0 && PARTS * (maxPerLoop + 1L) * setupNs <= turnNs;
+        maxPerLoop = waiting.isEmpty()
+                ? perLoop
+                : Math.max(perLoop, Math.min(MAX_FACTOR * perLoop, maxPerLoop + (hasTime ? 1 : -1)));
         start();
     }
 
     private void start() {
-        while (underWay < maxUnderWay && !waiting.isEmpty()) {
+        while (underWay < maxPerLoop * loopCount && !waiting.isEmpty()) {
             underWay++;
             waiting.next().run();
         }

@@ -42,10 +42,10 @@ final class FirstRequestTest {
         }
     };
     private final FakeTenants tenants = new FakeTenants().add(1, "acme");
-    private final SetupQueue members = new SetupQueue(1);
+    private final SetupQueue members = new SetupQueue(1, 1);
 
     private EmbeddedChannel accepted() {
-        return accepted(new SetupQueue(1), 600_000);
+        return accepted(new SetupQueue(1, 1), 600_000);
     }
 
     /** @param strangers for clients without a key */
@@ -116,7 +116,7 @@ final class FirstRequestTest {
 
     @Test
     void clientIsNotLateWhileTheNodeIs() {
-        SetupQueue queue = new SetupQueue(1);
+        SetupQueue queue = new SetupQueue(1, 1);
         queue.add(0, () -> {});
         EmbeddedChannel whole = accepted(queue, 0);
         EmbeddedChannel half = accepted(queue, 0);
@@ -127,14 +127,14 @@ final class FirstRequestTest {
         assertThat(half.isOpen()).isFalse();
         assertThat(whole.isOpen()).isTrue();
         assertThat(whole.<Object>readOutbound()).isNull();
-        queue.finished();
+        queue.finished(1, 1);
         passTime(whole);
         assertThat(setUp).containsExactly(whole);
     }
 
     @Test
     void clientThatLeavesNoLongerWaits() {
-        SetupQueue queue = new SetupQueue(1);
+        SetupQueue queue = new SetupQueue(1, 1);
         queue.add(0, () -> {});
         EmbeddedChannel client = accepted(queue, 600_000);
         send(client, FRAME);
@@ -147,7 +147,7 @@ final class FirstRequestTest {
 
     @Test
     void clientWithAKeyDoesNotWaitForThoseWithout() {
-        SetupQueue queue = new SetupQueue(1);
+        SetupQueue queue = new SetupQueue(1, 1);
         queue.add(0, () -> {});
         List<EmbeddedChannel> crowd = new ArrayList<>();
         for (int i = 0; i < 10; i++) {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SetupQueueTest {
-    private final SetupQueue queue = new SetupQueue(2);
+    private final SetupQueue queue = new SetupQueue(2, 1);
     private final List<String> done = new ArrayList<>();
 
     private void add(long owner, String client) {
@@ -20,12 +20,31 @@ final class SetupQueueTest {
             add(1, "" + i);
         }
         assertThat(done).as("the event loops are busy").containsExactly("0", "1");
-        queue.finished();
+        queue.finished(1, 1);
         assertThat(done).containsExactly("0", "1", "2");
-        queue.finished();
-        queue.finished();
+        queue.finished(1, 1);
+        queue.finished(1, 1);
         assertThat(done).containsExactly("0", "1", "2", "3");
         assertThat(queue.isEmpty()).isTrue();
+    }
+
+    /** Finishes so many set-ups, and returns how many are under way then. */
+    private int underWayAfter(int count, long setupNs, long turnNs) {
+        for (int i = 0; i < count; i++) {
+            done.remove(0);
+            queue.finished(setupNs, turnNs);
+        }
+        return done.size();
+    }
+
+    @Test
+    void aBusyEventLoopGetsMoreAtATimeUpToAThirdOfItsTime() {
+        for (int i = 0; i < 1_000; i++) {
+            add(1, "client");
+        }
+        assertThat(underWayAfter(100, 1, 30)).isBetween(9, 10);
+        assertThat(underWayAfter(100, 1, 3_000)).isEqualTo(2 * SetupQueue.MAX_FACTOR);
+        assertThat(underWayAfter(100, 1, 2)).isEqualTo(2);
     }
 
     @Test
@@ -34,8 +53,8 @@ final class SetupQueueTest {
             add(8, "flood");
         }
         add(7, "other");
-        queue.finished();
-        queue.finished();
+        queue.finished(1, 1);
+        queue.finished(1, 1);
         assertThat(done).containsExactly("flood", "flood", "flood", "other");
     }
 }
