@@ -165,6 +165,7 @@ final class NodeStarter {
         parts.add("usage records", tenants.recordUsage());
         HttpRoutes http = startOperatorRoutes(vertx, tenants, registry, certificate, admin);
         entry.joinGrid(vertx, meters, reports);
+        parts.add("last snapshots", logs::snapshotBeforeStop);
         Gateway gateway = startGateway(vertx, groups, tenants, cluster, meters, http);
         certificate.serve(gateway);
         link.reportDeparturesTo(gateway.departures());

@@ -87,6 +87,12 @@ public interface LogNode extends AutoCloseable {
     /** The port its RPC server is bound to. */
     int port();
 
+    /**
+     * Takes a snapshot of each open log that has more than a few entries to replay. Blocks for at most 2 s; a snapshot
+     * that is still being written when its log closes is given up.
+     */
+    default void snapshotBeforeStop() {}
+
     @Override
     void close();
 }

@@ -2,22 +2,105 @@ package io.sluice.log.raft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.SnapshotExecutor;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import com.google.protobuf.Message;
+import io.sluice.log.segment.SegmentStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** JRaft's node, which holds its lock while it forces a vote to disk. Safe for any thread. */
+/**
+ * JRaft's node, which holds its lock while it forces a vote to disk. It follows {@link Candidacy} in elections. Safe for
+ * any thread.
+ */
 final class ConsensusNode extends NodeImpl {
     private final AtomicLong appliedIndex = new AtomicLong();
+    private final SegmentStore store;
+    private final Candidacy candidacy;
 
-    ConsensusNode(String groupId, PeerId self) {
+    ConsensusNode(String groupId, PeerId self, SegmentStore store) {
         super(groupId, self);
+        this.store = store;
+        this.candidacy = new Candidacy(store.lastIndex());
+    }
+
+    @Override
+    public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+        candidacy.follows(request.getCommittedIndex());
+        return super.handleAppendEntriesRequest(request, done);
+    }
+
+    @Override
+    public Message handlePreVoteRequest(RequestVoteRequest request) {
+        Message response = super.handlePreVoteRequest(request);
+        return response instanceof RequestVoteResponse vote && isAlternativeTo(request)
+                ? Candidacy.asAlternative(vote)
+                : response;
+    }
+
+    private boolean isAlternativeTo(RequestVoteRequest request) {
+        RaftNodeOptions options = (RaftNodeOptions) getOptions();
+        if (!options.mayLead() || options.isMuted() || replays()) {
+            return false;
+        }
+        try {
+            LogId own = ((LogManager) field("logManager").get(this)).getLastLogId(false);
+            return own.compareTo(new LogId(request.getLastLogIndex(), request.getLastLogTerm())) >= 0;
+        } catch (ReflectiveOperationException e) {
+            throw lacksField(e);
+        }
+    }
+
+    @Override
+    public void handlePreVoteResponse(PeerId voter, long term, RequestVoteResponse response) {
+        candidacy.responded(response, System.nanoTime());
+        if (!response.getGranted() || !replays()) {
+            super.handlePreVoteResponse(voter, term, response);
+            return;
+        }
+        // JRaft ignores the response if the term has changed meanwhile.
+        CompletableFuture.delayedExecutor(Candidacy.HOLD_MS, TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    if (!candidacy.yields(System.nanoTime())) {
+                        super.handlePreVoteResponse(voter, term, response);
+                    }
+                });
+    }
+
+    /** A leader hands over, which skips the pre-vote. If it is refused, it leads on, or an ordinary election follows. */
+    @Override
+    public @Nullable Message handleTimeoutNowRequest(TimeoutNowRequest request, RpcRequestClosure done) {
+        if (replays() || !((RaftNodeOptions) getOptions()).mayLead()) {
+            return TimeoutNowResponse.newBuilder()
+                    .setTerm(request.getTerm())
+                    .setSuccess(false)
+                    .build();
+        }
+        return super.handleTimeoutNowRequest(request, done);
+    }
+
+    private boolean replays() {
+        try {
+            return candidacy.replays(getLastAppliedLogIndex(), store.lastIndex());
+        } catch (IllegalStateException notActive) {
+            return true;
+        }
     }
 
     /** Never waits, since event loops ask. While the lock is taken, and after the end, it repeats its last answer. */
@@ -45,7 +128,7 @@ final class ConsensusNode extends NodeImpl {
             keepCopiesWithinTerm();
             return true;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of JRaft lacks a field: " + e.getMessage(), e);
+            throw lacksField(e);
         } finally {
             writeLock.unlock();
         }
@@ -83,6 +166,10 @@ final class ConsensusNode extends NodeImpl {
         };
         Class<?>[] types = {SnapshotExecutor.class};
         field.set(this, Proxy.newProxyInstance(SnapshotExecutor.class.getClassLoader(), types, calls));
+    }
+
+    private static IllegalStateException lacksField(ReflectiveOperationException e) {
+        return new IllegalStateException("this version of JRaft lacks a field: " + e.getMessage(), e);
     }
 
     private static Field field(String name) throws NoSuchFieldException {

@@ -80,6 +80,7 @@ final class MachineAdapter implements StateMachine {
     /** The log is going to close. */
     void closing() {
         disk.close();
+        snapshots.abandon();
     }
 
     /** Id of the node that leads, empty while none is known. */
@@ -101,6 +102,7 @@ final class MachineAdapter implements StateMachine {
             int plainBytes = machine.plainBytes(entry);
             disk.await(index);
             pause.pass();
+            long beganNs = System.nanoTime();
             try {
                 // Nothing in it: appended by a change of members for its own sake.
                 if (bytes > 0) {
@@ -110,11 +112,12 @@ final class MachineAdapter implements StateMachine {
                 fatal.report(bug);
                 throw bug;
             }
+            long applyNs = System.nanoTime() - beganNs;
             appliedIndex = index;
             if (entries.done() instanceof AppendClosure append) {
                 append.applied(index);
             }
-            snapshots.applied(bytes, plainBytes);
+            snapshots.applied(bytes, plainBytes, applyNs);
             entries.next();
         }
     }

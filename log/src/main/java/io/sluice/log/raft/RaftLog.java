@@ -174,6 +174,14 @@ final class RaftLog implements ReplicatedLog {
         return snapshots.take();
     }
 
+    /** Never fails: the log is whole without this snapshot. */
+    CompletableFuture<Void> snapshotBeforeStop() {
+        return snapshots.takeBeforeStop().exceptionally(failure -> {
+            LOG.info("log {} took no last snapshot, so the next start replays more: {}", name, failure.getMessage());
+            return null;
+        });
+    }
+
     @Override
     public boolean hasReplicaCatchingUp() {
         long missing = options().lowestMissing(SILENT_MS);

@@ -39,6 +39,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -71,6 +72,7 @@ public final class RaftLogNode implements LogNode {
      */
     private static final int UNTAKEN_TIMEOUT_MS = 3_000;
 
+    private static final int STOP_SNAPSHOTS_MS = 2_000;
     private static final int FRAME_OVERHEAD_BYTES = 2 << 20;
 
     private final LogNodeOptions options;
@@ -262,7 +264,7 @@ public final class RaftLogNode implements LogNode {
                 storage,
                 new RaftMetaFile(new SmallFile(disk.files(), folder.resolve("vote")), failure),
                 receiving.waiting());
-        ConsensusNode node = new ConsensusNode(groupId(name), self);
+        ConsensusNode node = new ConsensusNode(groupId(name), self, store);
         RaftLog log = new RaftLog(
                 new RaftLog.Parts(name, store, repairs, adapter, snapshots, this::freeBytes, settings.maxEntryBytes()),
                 node,
@@ -424,6 +426,13 @@ public final class RaftLogNode implements LogNode {
     @Override
     public int port() {
         return server.boundPort();
+    }
+
+    @Override
+    public void snapshotBeforeStop() {
+        CompletableFuture.allOf(logs.stream().map(RaftLog::snapshotBeforeStop).toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, STOP_SNAPSHOTS_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     @Override

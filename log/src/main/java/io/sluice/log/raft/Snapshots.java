@@ -59,6 +59,7 @@ final class Snapshots implements AutoCloseable {
     private volatile Consumer<Closure> starter = done -> done.run(new Status(RaftError.EBUSY, "not started"));
     private volatile List<SparseSegment> sparse = List.of();
     private volatile long snapshotIndex;
+    private volatile boolean abandoned;
     private volatile @Nullable Covered covered;
     private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
     private @Nullable Waiting waiting;
@@ -107,17 +108,32 @@ final class Snapshots implements AutoCloseable {
     /** A restored snapshot's segments: up to its index, nothing but them counts. */
     private record Covered(List<LinkedSegment> segments, long index) {}
 
-    /** Counts log bytes towards the next snapshot. */
-    void applied(int storedBytes, int plainBytes) {
+    /** Counts an entry towards the next snapshot. */
+    void applied(int storedBytes, int plainBytes, long applyNs) {
         if (storedBytes < plainBytes) {
             rule.noteCompressedEntry();
         }
-        if (rule.isDueAfter(plainBytes, snapshotIndex)) {
+        if (rule.isDueAfter(plainBytes, applyNs, snapshotIndex)) {
             var unused = take().exceptionally(failure -> {
                 LOG.warn("{}: snapshot not taken: {}", log, failure.getMessage());
                 return null;
             });
         }
+    }
+
+    /** Takes a snapshot unless a start would replay next to nothing. Completes after one that is under way too. */
+    CompletableFuture<Void> takeBeforeStop() {
+        if (rule.isDueAtStop()) {
+            return take();
+        }
+        synchronized (this) {
+            return newest;
+        }
+    }
+
+    /** The log closes. Consensus would wait for a snapshot that is being written, so that one is given up. */
+    void abandon() {
+        abandoned = true;
     }
 
     /** Takes a snapshot after the one that is under way, if any. */
@@ -181,8 +197,10 @@ final class Snapshots implements AutoCloseable {
         PinnedSegments pinned = PinnedSegments.at(index, store, pins);
         rule.taken();
         thread.execute(() -> {
+            long beganNs = System.nanoTime();
             Status status = write(capture, writer, pinned);
             if (status.isOk()) {
+                rule.written(System.nanoTime() - beganNs);
                 deadWhenSaved = dead;
                 publish(live, index);
                 held.makeRoom();
@@ -195,7 +213,7 @@ final class Snapshots implements AutoCloseable {
         try {
             Path folder = Path.of(writer.getPath()).resolve(STATE_FOLDER);
             Files.createDirectories(folder);
-            capture.write(folder, pace);
+            capture.write(folder, this::awaitPace);
             List<String> names = new ArrayList<>(pinned.write(store, Path.of(writer.getPath())));
             SnapshotFiles.forceAll(folder).forEach(name -> names.add(STATE_FOLDER + "/" + name));
             for (String name : names) {
@@ -205,6 +223,9 @@ final class Snapshots implements AutoCloseable {
             }
             return Status.OK();
         } catch (IOException | RuntimeException e) {
+            if (abandoned) {
+                return new Status(RaftError.EBUSY, "snapshot of %s: the log closes", log);
+            }
             if (held.isDiskFull()) {
                 // Not EIO, which ends the node: the log is whole without this snapshot, and consumers can go on.
                 LOG.warn("{}: snapshot not written, because the disk is full", log);
@@ -213,6 +234,13 @@ final class Snapshots implements AutoCloseable {
             LOG.error("{}: snapshot not written", log, e);
             return new Status(RaftError.EIO, "snapshot of %s: %s", log, e.getMessage());
         }
+    }
+
+    private void awaitPace(long bytes) throws IOException {
+        if (abandoned) {
+            throw new IOException("the log closes");
+        }
+        pace.await(bytes);
     }
 
     /**

@@ -31,13 +31,18 @@ final class ListMachine implements LogStateMachine {
 
     volatile boolean mayLead = true;
 
+    /** A snapshot asks its pace for more and more, and is never complete. */
+    volatile boolean writesForEver;
+
     /** The last term in which this replica led. */
     volatile long ledTerm;
 
     volatile Runnable whenLeading = () -> {};
+    volatile Runnable whenAskedToLead = () -> {};
 
     @Override
     public boolean mayLead() {
+        whenAskedToLead.run();
         return mayLead;
     }
 
@@ -80,6 +85,9 @@ final class ListMachine implements LogStateMachine {
         List<String> lines = List.copyOf(applied);
         String pins = pinned.toString();
         return (directory, pace) -> {
+            while (writesForEver) {
+                pace.await(64 << 10);
+            }
             Files.write(directory.resolve("applied"), lines);
             Files.writeString(directory.resolve("pins"), pins);
         };

@@ -38,6 +38,9 @@ final class LoopbackNodes implements AutoCloseable {
     /** Nodes whose machines may not lead. */
     final List<String> stillStarting = new CopyOnWriteArrayList<>();
 
+    /** Machines that are started on these nodes apply nothing until their future is complete. */
+    final Map<String, CompletableFuture<Void>> replaying = new ConcurrentSkipListMap<>();
+
     /** Nodes that were told of their removal. */
     final List<String> removed = new CopyOnWriteArrayList<>();
 
@@ -78,6 +81,7 @@ final class LoopbackNodes implements AutoCloseable {
         node.onRemoved((log, why) -> removed.add(id));
         ListMachine machine = new ListMachine();
         machine.mayLead = !stillStarting.contains(id);
+        machine.mayApply = replaying.getOrDefault(id, CompletableFuture.completedFuture(null));
         machines.put(id, machine);
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -182,6 +186,7 @@ final class LoopbackNodes implements AutoCloseable {
     @Override
     public void close() {
         stalled.values().forEach(disk -> disk.complete(null));
+        replaying.values().forEach(replay -> replay.complete(null));
         List.copyOf(nodes.keySet()).forEach(this::stop);
     }
 

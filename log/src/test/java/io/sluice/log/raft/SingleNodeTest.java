@@ -11,6 +11,7 @@ import io.sluice.log.api.LogNodeOptions;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.log.spi.FileLayer;
+import io.sluice.testsupport.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +69,58 @@ final class SingleNodeTest {
         if (node != null) {
             node.close();
         }
+    }
+
+    private long appendMany(int count) throws Exception {
+        for (int i = 1; i < count; i++) {
+            var unused = log.append(ByteBuffer.wrap(new byte[] {'x'}));
+            if (i % 1_000 == 0) {
+                append("x");
+            }
+        }
+        return append("last");
+    }
+
+    @Test
+    void manySmallEntriesCauseASnapshot() throws Exception {
+        open();
+        appendMany(SnapshotRule.MAX_REPLAY_ENTRIES);
+
+        Eventually.holds("a snapshot is taken", () -> log.status().snapshotIndex() > 0);
+    }
+
+    @Test
+    void aStopTakesASnapshotUnlessThereIsNextToNothingToReplay() throws Exception {
+        open();
+        long lastIndex = appendMany(SnapshotRule.MIN_STOP_ENTRIES);
+        Eventually.holds("the last snapshot has all entries", () -> {
+            node.snapshotBeforeStop();
+            return log.status().snapshotIndex() == lastIndex;
+        });
+        node.close();
+
+        open();
+        assertThat(machine.restored).isTrue();
+        append("one more");
+        node.snapshotBeforeStop();
+        assertThat(log.status().snapshotIndex()).isEqualTo(lastIndex);
+    }
+
+    @Test
+    void aStopGivesUpASnapshotThatTakesLong() throws Exception {
+        open();
+        appendMany(2 * SnapshotRule.MIN_STOP_ENTRIES);
+        machine.writesForEver = true;
+        CompletableFuture.runAsync(() -> {
+                    node.snapshotBeforeStop();
+                    node.close();
+                })
+                .get(60, TimeUnit.SECONDS);
+
+        open();
+        assertThat(machine.restored).isFalse();
+        assertThat(machine.applied).hasSize(2 * SnapshotRule.MIN_STOP_ENTRIES);
+        assertThat(fatal).isEmpty();
     }
 
     private long append(String text) throws Exception {

@@ -15,7 +15,7 @@ final class SnapshotRuleTest {
         int bytes = 0;
         do {
             bytes += 10;
-        } while (!rule.isDueAfter(10, newestIndex));
+        } while (!rule.isDueAfter(10, 0, newestIndex));
         return bytes;
     }
 
@@ -23,6 +23,36 @@ final class SnapshotRuleTest {
     void isDueAfterSoManyBytesAndAgain() {
         assertThat(bytesUntilDue(0)).isEqualTo(800);
         assertThat(bytesUntilDue(100)).isEqualTo(800);
+    }
+
+    /** The entries are empty, so their bytes never count. */
+    private int entriesUntilDue(long entryNs) {
+        int count = 1;
+        while (!rule.isDueAfter(0, entryNs, 100) && count < 1_000_000) {
+            count++;
+        }
+        return count;
+    }
+
+    @Test
+    void isDueAfterManySmallEntriesOrFewSlowOnes() {
+        assertThat(entriesUntilDue(1)).isEqualTo(SnapshotRule.MAX_REPLAY_ENTRIES);
+        assertThat(entriesUntilDue(SnapshotRule.MAX_REPLAY_NS / 10)).isEqualTo(10);
+        assertThat(entriesUntilDue(1)).isEqualTo(SnapshotRule.MAX_REPLAY_ENTRIES);
+    }
+
+    @Test
+    void doesNotWriteAStateThatTakesLongerThanTheReplay() {
+        rule.written(3 * SnapshotRule.MAX_REPLAY_NS);
+        assertThat(entriesUntilDue(SnapshotRule.MAX_REPLAY_NS / 10)).isEqualTo(30);
+    }
+
+    @Test
+    void manySmallEntriesWaitForALaggingReplicaAndNoLonger() {
+        missing.set(100);
+        assertThat(entriesUntilDue(1)).isEqualTo(1_000_000);
+        missing.set(102);
+        assertThat(entriesUntilDue(1)).isLessThan(SnapshotRule.MAX_REPLAY_ENTRIES / 4);
     }
 
     @Test
@@ -61,7 +91,7 @@ final class SnapshotRuleTest {
     void goesOnSoonAfterTheLastOneCaughtUp() {
         missing.set(50);
         for (int bytes = 10; bytes < 1200; bytes += 10) {
-            assertThat(rule.isDueAfter(10, 100)).isFalse();
+            assertThat(rule.isDueAfter(10, 0, 100)).isFalse();
         }
         missing.set(102);
         assertThat(bytesUntilDue(100)).isLessThanOrEqualTo(110);

@@ -1,0 +1,73 @@
+package io.sluice.log.raft;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.google.protobuf.UnknownFieldSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether a replica that has just started leaves an election to another one.
+ *
+ * <p>A replica <em>replays</em> until it has applied the entries that it had at its start, and those that its first
+ * leader had committed. As a leader, it would keep its clients waiting for that long. Each voter says in its response
+ * to a pre-vote whether it is an <em>alternative</em>: it does not replay, and its log is at least as new as the
+ * candidate's. A replaying candidate yields to an alternative, and without one it stands at once.
+ *
+ * <p><em>Invariant:</em> it only drops granted pre-votes, so it cannot make an election unsafe. Safe for any thread.
+ */
+final class Candidacy {
+    /** A replaying candidate holds granted pre-votes for so long, since an alternative may respond a little later. */
+    static final long HOLD_MS = 100;
+
+    /** An alternative that is not elected within this time may be unable to reach the other voters. */
+    static final long MAX_YIELD_NS = TimeUnit.SECONDS.toNanos(4);
+
+    /** A field that JRaft's message does not have. Older releases neither set nor read it. */
+    private static final int ALTERNATIVE_FIELD = 1_000;
+
+    private static final UnknownFieldSet ALTERNATIVE = UnknownFieldSet.newBuilder()
+            .addField(
+                    ALTERNATIVE_FIELD,
+                    UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+            .build();
+
+    private long replayIndex;
+    private boolean knowsCommitIndex;
+    private boolean hasAlternative;
+    private long alternativeSinceNs;
+
+    /** @param lastIndex of the log at the replica's start */
+    Candidacy(long lastIndex) {
+        this.replayIndex = lastIndex;
+    }
+
+    static RequestVoteResponse asAlternative(RequestVoteResponse response) {
+        return response.toBuilder().setUnknownFields(ALTERNATIVE).build();
+    }
+
+    /** A leader has sent entries or a heartbeat. */
+    synchronized void follows(long committedIndex) {
+        hasAlternative = false;
+        if (!knowsCommitIndex && committedIndex > 0) {
+            knowsCommitIndex = true;
+            replayIndex = Math.max(replayIndex, committedIndex);
+        }
+    }
+
+    /** @param lastIndex of the log now; a leader may have cut off entries, or not have sent them yet */
+    synchronized boolean replays(long appliedIndex, long lastIndex) {
+        return appliedIndex < Math.min(replayIndex, lastIndex);
+    }
+
+    /** A voter has responded to a pre-vote of this replica. */
+    synchronized void responded(RequestVoteResponse response, long nowNs) {
+        if (!hasAlternative && response.getUnknownFields().hasField(ALTERNATIVE_FIELD)) {
+            hasAlternative = true;
+            alternativeSinceNs = nowNs;
+        }
+    }
+
+    /** Returns whether a replaying candidate must drop the pre-votes that it was granted. */
+    synchronized boolean yields(long nowNs) {
+        return hasAlternative && nowNs - alternativeSinceNs < MAX_YIELD_NS;
+    }
+}
