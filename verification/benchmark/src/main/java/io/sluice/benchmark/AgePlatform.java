@@ -74,8 +74,11 @@ final class AgePlatform implements AutoCloseable {
 
     /** The nodes that run, beginning with another one for each number. All of them if none runs. */
     List<LocalNode> nodesFrom(int number) {
+        int first = number / AgeBench.PROTOCOL_COUNT;
+        // Both neighbours share a killed node's clients. Else the measured node would grow after every second kill.
+        int step = first / nodes.size() % 2 == 0 ? 1 : -1;
         List<LocalNode> all = IntStream.range(0, nodes.size())
-                .mapToObj(i -> nodes.node((number / AgeBench.PROTOCOL_COUNT + i) % nodes.size()))
+                .mapToObj(i -> nodes.node(Math.floorMod(first + step * i, nodes.size())))
                 .toList();
         List<LocalNode> running = all.stream().filter(LocalNode::alive).toList();
         return running.isEmpty() ? all : running;
