@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 final class RaftMetaFile implements RaftMetaStorage {
     private final SmallFile file;
     private final FatalOnce fatal;
+    private boolean closed;
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
 
@@ -40,9 +41,10 @@ final class RaftMetaFile implements RaftMetaStorage {
         }
     }
 
+    /** JRaft may still be serving a request for a vote. It grants none that is not saved. */
     @Override
-    public void shutdown() {
-        // Every change was saved when it was made.
+    public synchronized void shutdown() {
+        closed = true;
     }
 
     @Override
@@ -67,6 +69,9 @@ final class RaftMetaFile implements RaftMetaStorage {
 
     @Override
     public synchronized boolean setTermAndVotedFor(long newTerm, PeerId peer) {
+        if (closed) {
+            return false;
+        }
         try {
             save(file, newTerm, peer);
         } catch (IOException e) {
