@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node, which holds its lock while it forces a vote to disk. It follows {@link Candidacy} in elections. Safe for
- * any thread.
+ * JRaft's node, which holds its lock while it forces a vote to disk. It follows {@link Candidacy} in elections. Safe
+ * for any thread.
  */
 final class ConsensusNode extends NodeImpl {
     private final AtomicLong appliedIndex = new AtomicLong();
@@ -83,7 +83,7 @@ final class ConsensusNode extends NodeImpl {
                 });
     }
 
-    /** A leader hands over, which skips the pre-vote. If it is refused, it leads on, or an ordinary election follows. */
+    /** A leader hands over, which skips the pre-vote. After a refusal, it leads on or an election follows. */
     @Override
     public @Nullable Message handleTimeoutNowRequest(TimeoutNowRequest request, RpcRequestClosure done) {
         if (replays() || !((RaftNodeOptions) getOptions()).mayLead()) {
