@@ -146,8 +146,8 @@ final class LostProducerTest implements ClientLink, HeldPublishers.Callbacks {
         harness.shards.drop(ShardEvent.Confirmed.class, 1);
         harness.shards.lose(CommandType.SKIP_SEQUENCES, 100);
         publish("b");
-        ShardEvent forwarding =
-                new ShardEvent.Forwarding(harness.shards.last(CommandType.PUBLISH).sender(), 2, 2);
+        ShardEvent forwarding = new ShardEvent.Forwarding(
+                harness.shards.last(CommandType.PUBLISH).sender(), 2, 2);
         if (knownBefore) {
             harness.shards.announce(forwarding);
             harness.time.run();
