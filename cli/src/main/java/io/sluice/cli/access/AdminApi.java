@@ -213,10 +213,10 @@ public final class AdminApi {
                         ? "the cluster has not confirmed the change"
                         : refusal(response.statusCode(), parse(response.body())).getMessage();
             } catch (CliException e) {
-                boolean isFinal = !(e.getCause() instanceof IOException);
-                if (attempt == 1 && (isFinal || isUnsent((IOException) e.getCause()))) {
+                IOException failure = e.getCause() instanceof IOException unanswered ? unanswered : null;
+                if (attempt == 1 && (failure == null || isUnsent(failure))) {
                     throw e;
-                } else if (isFinal) {
+                } else if (failure == null) {
                     throw CliException.refused(503, e.getMessage() + UNKNOWN + remedy);
                 }
                 cause = e.getMessage();

@@ -112,7 +112,9 @@ final class WrongNodeTest {
         NetSocket socket = first.client().connect(serve("n3", "old")).await(60, SECONDS);
         CompletableFuture<Void> closed = new CompletableFuture<>();
         socket.handler(response -> {}).closeHandler(closed::complete);
-        first.vertx().setPeriodic(1, 200, tick -> new RpcFrame(1, tick, false, request).writeTo(socket));
+        first.vertx().setPeriodic(1, 200, tick -> {
+            var unused = new RpcFrame(1, tick, false, request).writeTo(socket);
+        });
         return closed;
     }
 
