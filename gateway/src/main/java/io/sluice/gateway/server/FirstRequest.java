@@ -153,7 +153,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
             EventExecutor loop = channel.eventLoop();
             Runnable finish = () -> {
                 long turnNs = System.nanoTime() - beganNs;
-                newClients.execute(() -> queue.finished(setupNs, turnNs));
+                newClients.execute(() -> queue.finished(setupNs, turnNs, System.nanoTime()));
             };
             loop.execute(() -> {
                 var unused = loop.schedule(finish, 0, TimeUnit.NANOSECONDS);

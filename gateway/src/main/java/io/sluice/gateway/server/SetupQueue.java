@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>The event loops get only few at a time, so that a burst does not delay the clients that they serve. A busy loop
  * takes long to come back for the next ones, so it gets more at a time, until they take a third of its time.
+ * That is for the clients of a failed node, which come once. A storm that lasts uses up the allowance for it.
  *
  * <p><em>Confined to:</em> the event loop of new clients.
  */
@@ -20,6 +21,12 @@ final class SetupQueue {
     /** The number grows while set-ups take less than this part of an event loop's time. */
     private static final int PARTS = 3;
 
+    /** The allowance: so many clients of each event loop can be set up beyond the usual number. */
+    static final int MAX_EXTRA_COUNT = 4_096;
+
+    /** The allowance of each event loop grows back by one client in this time. */
+    static final long REFILL_NS = 100_000_000;
+
     /** What waiting clients sent beyond a login before they hung up. Safe for any thread. */
     final AtomicLong keptBytes = new AtomicLong();
 
@@ -28,6 +35,8 @@ final class SetupQueue {
     private final RoundRobinTasks waiting = new RoundRobinTasks();
     private int maxPerLoop;
     private int underWay;
+    private long extraCount;
+    private long refilledNs;
 
     /** @param perLoop clients that an event loop has to set up at a time, unless it is busy */
     SetupQueue(int perLoop, int loopCount) {
@@ -60,11 +69,15 @@ final class SetupQueue {
      *
      * @param setupNs that the event loop worked for this client
      * @param turnNs from the client's turn until the event loop was through with it
+     * @param nowNs of a clock that never jumps
      */
-    void finished(long setupNs, long turnNs) {
+    void finished(long setupNs, long turnNs, long nowNs) {
         underWay--;
+        long refills = extraCount == 0 ? 0 : (nowNs - refilledNs) / REFILL_NS;
+        refilledNs = extraCount == 0 ? nowNs : refilledNs + refills * REFILL_NS;
+        extraCount = Math.max(0, extraCount - refills * loopCount) + (maxPerLoop > perLoop ? 1 : 0);
         boolean hasTime = setupNs > 0 && PARTS * (maxPerLoop + 1L) * setupNs <= turnNs;
-        maxPerLoop = waiting.isEmpty()
+        maxPerLoop = waiting.isEmpty() || extraCount >= (long) MAX_EXTRA_COUNT * loopCount
                 ? perLoop
                 : Math.max(perLoop, Math.min(MAX_FACTOR * perLoop, maxPerLoop + (hasTime ? 1 : -1)));
         start();

@@ -127,7 +127,7 @@ final class FirstRequestTest {
         assertThat(half.isOpen()).isFalse();
         assertThat(whole.isOpen()).isTrue();
         assertThat(whole.<Object>readOutbound()).isNull();
-        queue.finished(1, 1);
+        queue.finished(1, 1, 0);
         passTime(whole);
         assertThat(setUp).containsExactly(whole);
     }

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class SetupQueueTest {
     private final SetupQueue queue = new SetupQueue(2, 1);
+    private long nowNs = -5;
     private final List<String> done = new ArrayList<>();
 
     private void add(long owner, String client) {
@@ -20,10 +21,10 @@ final class SetupQueueTest {
             add(1, "" + i);
         }
         assertThat(done).as("the event loops are busy").containsExactly("0", "1");
-        queue.finished(1, 1);
+        queue.finished(1, 1, 0);
         assertThat(done).containsExactly("0", "1", "2");
-        queue.finished(1, 1);
-        queue.finished(1, 1);
+        queue.finished(1, 1, 0);
+        queue.finished(1, 1, 0);
         assertThat(done).containsExactly("0", "1", "2", "3");
         assertThat(queue.isEmpty()).isTrue();
     }
@@ -32,9 +33,22 @@ final class SetupQueueTest {
     private int underWayAfter(int count, long setupNs, long turnNs) {
         for (int i = 0; i < count; i++) {
             done.remove(0);
-            queue.finished(setupNs, turnNs);
+            queue.finished(setupNs, turnNs, nowNs);
         }
         return done.size();
+    }
+
+    @Test
+    void aStormThatLastsGetsOnlyTheUsualNumberUntilItsAllowanceHasGrownBack() {
+        for (int i = 0; i < 2 * SetupQueue.MAX_EXTRA_COUNT; i++) {
+            add(1, "client");
+        }
+        assertThat(underWayAfter(SetupQueue.MAX_EXTRA_COUNT + 100, 1, 3_000)).isEqualTo(2);
+
+        nowNs += 200 * SetupQueue.REFILL_NS;
+
+        assertThat(underWayAfter(100, 1, 3_000)).isEqualTo(2 * SetupQueue.MAX_FACTOR);
+        assertThat(underWayAfter(200, 1, 3_000)).isEqualTo(2);
     }
 
     @Test
@@ -53,8 +67,8 @@ final class SetupQueueTest {
             add(8, "flood");
         }
         add(7, "other");
-        queue.finished(1, 1);
-        queue.finished(1, 1);
+        queue.finished(1, 1, 0);
+        queue.finished(1, 1, 0);
         assertThat(done).containsExactly("flood", "flood", "flood", "other");
     }
 }

@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
  * still needs what it would cut off.
  *
  * <p>A start replays the entries above the newest snapshot. Small entries and expensive commands take long to replay
- * before their bytes count, so the entries and their apply time have limits too. These limits yield while the newest
- * snapshot took longer to write than the entries took to apply: a large state is not written over and over.
+ * before their bytes count, so the entries and their apply time have limits too. They double while the active segment
+ * is not nearly full. They yield until the entries took ten times as long to apply as the newest snapshot took to
+ * write: a large state is not written over and over.
  *
  * <p>Consensus keeps the entries above the snapshot before the newest one. So a replica that reads entries at or below
  * the newest one, or is being sent it, would be thrown back by the next: each time it gets there, what it needs next
@@ -28,6 +29,8 @@ import java.util.function.LongSupplier;
 final class SnapshotRule {
     static final int MAX_REPLAY_ENTRIES = 100_000;
     static final long MAX_REPLAY_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int APPLY_PER_WRITE = 10;
 
     /** Below both of these, a snapshot at a stop is not worth the rest of the segment that it seals. */
     static final int MIN_STOP_ENTRIES = 100;
@@ -92,7 +95,9 @@ final class SnapshotRule {
     }
 
     private boolean replaysLong() {
-        return (entryCount >= MAX_REPLAY_ENTRIES || applyNs >= MAX_REPLAY_NS) && applyNs >= writeNs;
+        int factor = isSegmentNearlyFull.getAsBoolean() ? 1 : 2;
+        return (entryCount >= (long) factor * MAX_REPLAY_ENTRIES || applyNs >= factor * MAX_REPLAY_NS)
+                && applyNs >= APPLY_PER_WRITE * writeNs;
     }
 
     /** Returns whether a node that stops should take a snapshot first. */

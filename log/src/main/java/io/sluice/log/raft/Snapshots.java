@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ final class Snapshots implements AutoCloseable {
     private volatile List<SparseSegment> sparse = List.of();
     private volatile long snapshotIndex;
     private volatile boolean abandoned;
+    private final AtomicBoolean requested = new AtomicBoolean();
     private volatile @Nullable Covered covered;
     private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
     private @Nullable Waiting waiting;
@@ -113,11 +115,13 @@ final class Snapshots implements AutoCloseable {
         if (storedBytes < plainBytes) {
             rule.noteCompressedEntry();
         }
-        if (rule.isDueAfter(plainBytes, applyNs, snapshotIndex)) {
+        // Consensus applies a whole backlog before it saves, so one request covers all that become due meanwhile.
+        if (rule.isDueAfter(plainBytes, applyNs, snapshotIndex) && !requested.getAndSet(true)) {
             var unused = take().exceptionally(failure -> {
-                LOG.warn("{}: snapshot not taken: {}", log, failure.getMessage());
-                return null;
-            });
+                        LOG.warn("{}: snapshot not taken: {}", log, failure.getMessage());
+                        return null;
+                    })
+                    .thenRun(() -> requested.set(false));
         }
     }
 
@@ -196,6 +200,7 @@ final class Snapshots implements AutoCloseable {
         List<String> dead = dead(below, live);
         PinnedSegments pinned = PinnedSegments.at(index, store, pins);
         rule.taken();
+        requested.set(false);
         thread.execute(() -> {
             long beganNs = System.nanoTime();
             Status status = write(capture, writer, pinned);

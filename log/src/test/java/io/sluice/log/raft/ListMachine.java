@@ -34,6 +34,8 @@ final class ListMachine implements LogStateMachine {
     /** A snapshot asks its pace for more and more, and is never complete. */
     volatile boolean writesForEver;
 
+    final AtomicInteger captureCount = new AtomicInteger();
+
     /** The last term in which this replica led. */
     volatile long ledTerm;
 
@@ -82,6 +84,7 @@ final class ListMachine implements LogStateMachine {
 
     @Override
     public Capture capture() {
+        captureCount.incrementAndGet();
         List<String> lines = List.copyOf(applied);
         String pins = pinned.toString();
         return (directory, pace) -> {

@@ -84,9 +84,29 @@ final class SingleNodeTest {
     @Test
     void manySmallEntriesCauseASnapshot() throws Exception {
         open();
-        appendMany(SnapshotRule.MAX_REPLAY_ENTRIES);
+        appendMany(2 * SnapshotRule.MAX_REPLAY_ENTRIES);
 
         Eventually.holds("a snapshot is taken", () -> log.status().snapshotIndex() > 0);
+    }
+
+    @Test
+    void aBacklogThatIsAppliedAtOnceCausesNoSeriesOfSnapshots() throws Exception {
+        open();
+        machine.mayApply = new CompletableFuture<>();
+        long lastIndex = log.status().lastIndex() + 200;
+        for (int i = 0; i < 200; i++) {
+            var unused = log.append(ByteBuffer.allocate(32 << 10));
+        }
+        Eventually.holds("all are stored", () -> log.status().lastIndex() >= lastIndex);
+
+        machine.mayApply.complete(null);
+        append("after the backlog");
+        CompletableFuture<Void> last = log.snapshot().toCompletableFuture();
+        while (!last.isDone()) {
+            append("traffic");
+        }
+
+        assertThat(machine.captureCount).hasValueLessThan(12);
     }
 
     @Test

@@ -36,15 +36,18 @@ final class SnapshotRuleTest {
 
     @Test
     void isDueAfterManySmallEntriesOrFewSlowOnes() {
+        assertThat(entriesUntilDue(1)).isEqualTo(2 * SnapshotRule.MAX_REPLAY_ENTRIES);
+        assertThat(entriesUntilDue(SnapshotRule.MAX_REPLAY_NS / 10)).isEqualTo(20);
+        isSegmentNearlyFull = true;
         assertThat(entriesUntilDue(1)).isEqualTo(SnapshotRule.MAX_REPLAY_ENTRIES);
         assertThat(entriesUntilDue(SnapshotRule.MAX_REPLAY_NS / 10)).isEqualTo(10);
         assertThat(entriesUntilDue(1)).isEqualTo(SnapshotRule.MAX_REPLAY_ENTRIES);
     }
 
     @Test
-    void doesNotWriteAStateThatTakesLongerThanTheReplay() {
+    void spendsAtMostATenthOfTheApplyTimeOnWritingALargeState() {
         rule.written(3 * SnapshotRule.MAX_REPLAY_NS);
-        assertThat(entriesUntilDue(SnapshotRule.MAX_REPLAY_NS / 10)).isEqualTo(30);
+        assertThat(entriesUntilDue(SnapshotRule.MAX_REPLAY_NS / 10)).isEqualTo(300);
     }
 
     @Test
