@@ -27,6 +27,7 @@ import io.sluice.tenantmanager.spi.TokenSource;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +108,8 @@ public final class ClusterEntry {
         StartTime.await(
                 clock,
                 config.node().id(),
-                voters.isEmpty() ? membership.controlMembers().voters() : voters);
+                voters.isEmpty() ? membership.controlMembers().voters() : voters,
+                muted -> logs.health().mute(muted ? Set.of(ClusterMap.CONTROL) : Set.of()));
         ClusterMap map =
                 membership.enter(tenants, config.log().shards(), config.log().replicas(), lost.secret());
         String withoutZstd = tenants.loadZstdIfNeeded();

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.ClusterClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +22,11 @@ final class StartTime {
      * Blocks until the cluster's time is set; without a majority, for as long as that takes.
      *
      * @param voters of the control shard
+     * @param muteControl is told to keep this node from leading the control log while it hears nobody on the event bus.
+     *     As the leader, it would get no request, and keep the other nodes from starting
      */
-    static void await(ClusterClock clock, String self, List<String> voters) throws IOException {
+    static void await(ClusterClock clock, String self, List<String> voters, Consumer<Boolean> muteControl)
+            throws IOException {
         List<String> others =
                 voters.stream().filter(voter -> !voter.equals(self)).toList();
         long beganNs = System.nanoTime();
@@ -31,8 +35,12 @@ final class StartTime {
             if (!told && System.nanoTime() - beganNs > 2 * PATIENCE_NS) {
                 LOG.warn("waiting for a majority of {} to tell what time it is", voters);
                 told = true;
+                muteControl.accept(true);
             }
             pause();
+        }
+        if (told) {
+            muteControl.accept(false);
         }
     }
 

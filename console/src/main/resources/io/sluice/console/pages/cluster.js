@@ -33,7 +33,8 @@ export function cluster() {
     ${ui.loaded(use("cluster", 2_000), (data) => html`
       ${data.timeProvisional
         ? html`<p class="warn" role="status">The nodes' clocks disagree, so the cluster's time is provisional. Scheduled
-            messages may be late. Correct the wrong clock, or start the missing nodes.</p>`
+            messages may be late. The time follows the earlier clock, which may be the wrong one, so compare each clock
+            with one that you trust. Correct the wrong clock, or start the missing nodes.</p>`
         : nothing}
       ${nodes(data)} <h2>Shards</h2> ${shards(data)}
       ${data.changing.length > 0

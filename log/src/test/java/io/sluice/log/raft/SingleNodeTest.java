@@ -56,7 +56,11 @@ final class SingleNodeTest {
     }
 
     private void open(FileLayer files) throws Exception {
-        LogNodeOptions options = LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings(256 << 10))
+        open(files, settings(256 << 10));
+    }
+
+    private void open(FileLayer files, LogSettings settings) throws Exception {
+        LogNodeOptions options = LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings)
                 .withFiles(files);
         node = LogNodes.start(options, new NoMeters(), (name, cause) -> fatal.add(cause));
         machine = new ListMachine();
@@ -91,7 +95,7 @@ final class SingleNodeTest {
 
     @Test
     void aBacklogThatIsAppliedAtOnceCausesNoSeriesOfSnapshots() throws Exception {
-        open();
+        open(FileLayer.disk(), ReplicaGroup.settings(256 << 10, 256 << 10, 1L << 30));
         machine.mayApply = new CompletableFuture<>();
         long lastIndex = log.status().lastIndex() + 200;
         for (int i = 0; i < 200; i++) {

@@ -233,8 +233,9 @@ public final class ChangeResponder {
                     failure);
         }
         GeneratedSecrets secrets = GeneratedSecrets.of(request);
+        // For a repetition, "nothing was changed" would be true only of this attempt.
         boolean saysNothingChanged = request.caller().isOperator() && failure instanceof NotLeaderException;
-        if (secrets != null && problem.status() == 503 && !saysNothingChanged) {
+        if (secrets != null && problem.status() == 503 && (secrets.mayBeRepetition() || !saysNothingChanged)) {
             secrets.refuseAsUnknown();
             return;
         }
