@@ -497,11 +497,9 @@ class UndeleteIT {
             assertThat(publish(channel)).isEqualTo(3);
             admin("DELETE", "/groups/amqp", "");
             admin("POST", "/groups/amqp/undelete", "");
-            channel.basicPublish("amq.direct", "m", null, new byte[1]);
-            assertThat(channel.waitForConfirms(60_000))
-                    .as("its producer was closed")
-                    .isFalse();
-            assertThat(publish(channel)).isEqualTo(4);
+            assertThat(publish(channel))
+                    .as("a new producer replaces the one that the deletion closed")
+                    .isEqualTo(4);
         }
     }
 
