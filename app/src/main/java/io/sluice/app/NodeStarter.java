@@ -160,6 +160,7 @@ final class NodeStarter {
         reports.own().holds(groups::shards);
         reports.own().measures(new LoadMeter(registry, System::nanoTime));
         reports.inform(groups);
+        logs.health().onDisconnect(node -> disconnected(tenants.clusterMap().number(node), groups));
         shardsOpen.complete(RoutedShards.Open.of(
                 groups, config.groups(), () -> tenants.clusterMap().usableShards()));
         parts.add("usage records", tenants.recordUsage());
@@ -178,6 +179,13 @@ final class NodeStarter {
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         return node(endpoints, data, reports, gateway, List.of(certificate::reload, security::reload, admin::reload));
+    }
+
+    /** @param number 0 for a node that is no member */
+    private static void disconnected(int number, QueueGroups groups) {
+        if (number != 0) {
+            groups.nodeDisconnected(number);
+        }
     }
 
     private static void reportControl(ClusterReports reports, TenantManager tenants, AdminTokenSource admin) {

@@ -243,7 +243,9 @@ public enum FormatFeature {
     /** Delayed messages that are due in the same millisecond become ready in the order of their arrival. */
     ORDERED_DUE_TIES(7),
     /** A command that gives an operator the token that it already has changes nothing. */
-    REPEATED_OPERATOR_TOKENS(7);
+    REPEATED_OPERATOR_TOKENS(7),
+    /** The leader pauses the waiting pull receives of a node that may be dead. */
+    SILENT_GATEWAYS(7);
 
     private final int since;
 

@@ -29,4 +29,7 @@ public interface LogHealth {
 
     /** @param listener gets the vitals of other nodes, and must not block */
     void onVitals(Consumer<Vitals> listener);
+
+    /** @param listener gets the id of a node when the connection that carried its vitals closes; it must not block */
+    void onDisconnect(Consumer<String> listener);
 }

@@ -83,6 +83,11 @@ final class RaftHealth implements LogHealth {
     }
 
     @Override
+    public void onDisconnect(Consumer<String> listener) {
+        peers.onDisconnect(listener);
+    }
+
+    @Override
     public void onVitals(Consumer<Vitals> listener) {
         peers.onNotice((sender, notice) -> {
             Vitals vitals = Vitals.of(new JsonObject(notice.toStringUtf8()));

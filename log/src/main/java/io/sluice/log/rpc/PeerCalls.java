@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
     private final Executor executor;
     private final BiFunction<String, ByteString, ByteString> answerer;
     private volatile BiConsumer<String, ByteString> notices = (sender, notice) -> {};
+    private volatile Consumer<String> disconnects = sender -> {};
 
     /** @param answerer makes the answer to a node's question; it must not wait for anything */
     public PeerCalls(
@@ -58,6 +60,11 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
     /** @param listener gets the sender and the notice, on the event loop */
     public void onNotice(BiConsumer<String, ByteString> listener) {
         notices = listener;
+    }
+
+    /** @param listener gets the sender of notices when their connection closes, on the event loop */
+    public void onDisconnect(Consumer<String> listener) {
+        disconnects = listener;
     }
 
     static boolean isNotice(BytesValue call) {
@@ -93,6 +100,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
         String asker = asker(question);
         ByteString body = asked.substring(1 + asked.byteAt(0));
         if (isNotice(question)) {
+            context.getConnection().setAttribute(VertxRpcServer.ON_CLOSE, (Runnable) () -> disconnects.accept(asker));
             notices.accept(asker, body.substring(NOTICE.size()));
             context.sendResponse(BytesValue.getDefaultInstance());
         } else {

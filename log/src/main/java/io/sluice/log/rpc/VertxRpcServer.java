@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * <p>JRaft's own administration requests are not served: anyone who reached the port could change the members.
  */
 public final class VertxRpcServer implements RpcServer {
+    /** The attribute of a connection under which a processor may store a {@link Runnable} for its end. */
+    static final String ON_CLOSE = "sluice.onClose";
+
     private static final Logger LOG = LoggerFactory.getLogger(VertxRpcServer.class);
     private static final String SERVED = RpcRequests.class.getName() + "$";
     private static final int STOP_TIMEOUT_S = 10;
@@ -180,6 +183,9 @@ public final class VertxRpcServer implements RpcServer {
         socket.closeHandler(none -> {
             newcomers.remove(socket);
             leaderLeft(heartbeats.values());
+            if (connection.getAttribute(ON_CLOSE) instanceof Runnable task) {
+                task.run();
+            }
         });
     }
 

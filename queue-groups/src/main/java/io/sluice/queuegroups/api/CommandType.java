@@ -79,6 +79,7 @@ public enum CommandType {
     SUSPEND_GROUP(41, 4),
     DROP(47, 4),
     GRANT_UNACKED(71, 5),
+    GATEWAY_SILENT(95, 7),
     MARK(81, 5),
     MARKED(82, 5),
     /**

@@ -29,6 +29,13 @@ public interface QueueGroups {
     void leaderReported(int shard, String node);
 
     /**
+     * Records that the connection from another node has closed, so that the node may be dead. Never blocks.
+     *
+     * @param node the node's {@link NodeIdentity#number}
+     */
+    void nodeDisconnected(int node);
+
+    /**
      * Records whether a node is short of disk space. Each node reports this about once a second. A shard refuses
      * publishes while too few of its replicas have space.
      */

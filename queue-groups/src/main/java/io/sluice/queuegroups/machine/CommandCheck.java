@@ -27,6 +27,7 @@ import io.sluice.queuegroups.api.command.ForgetUsageCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
@@ -148,6 +149,7 @@ public final class CommandCheck {
             case SUBSCRIBE, UNSUBSCRIBE, SETTLE, TIME_OUT, SET_PREFETCH, DETACH_CONSUMER, ATTACH_CONSUMER ->
                 readForConsumer(type, in);
             case GATEWAY_LOST -> GatewayLostCommand.read(in);
+            case GATEWAY_SILENT -> GatewaySilentCommand.read(in);
             case SKIP_SEQUENCES -> checkSkip(SkipSequencesCommand.read(in));
             case RECEIVE -> ReceiveCommand.read(in);
             case SETTLE_RECEIPTS -> SettleReceiptsCommand.read(in);

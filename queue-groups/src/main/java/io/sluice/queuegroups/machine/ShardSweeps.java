@@ -1,6 +1,8 @@
 package io.sluice.queuegroups.machine;
 
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
+import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
@@ -8,13 +10,15 @@ import io.sluice.queuegroups.machine.group.QueueWalk;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
+import io.sluice.queuegroups.machine.subscription.Pulls;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands that concern every queue of the shard: GATEWAY_LOST and SET_LIMITS.
+ * Applies the commands that concern every queue of the shard: GATEWAY_LOST, GATEWAY_SILENT and SET_LIMITS.
  *
  * <p>Each such command starts a <em>sweep</em> over the queues. The command runs the first step, and ticks run the
  * rest. So in a large shard, the command reaches most queues only after later commands. A sweep skips held, quarantined
@@ -23,6 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class ShardSweeps {
     /** The number of unsettled runs that count as one unit of work in a {@link QueueWalk}. */
     private static final int RUNS_PER_UNIT = 4;
+
+    /** This and the following constants name the cause of a sweep in a snapshot. */
+    private static final int LIMITS = 0;
+
+    private static final int LOSS = 1;
+    private static final int SILENCE = 2;
 
     private final Groups groups;
     private final GroupCommands commands;
@@ -39,6 +49,12 @@ final class ShardSweeps {
      */
     void loseGateway(GatewayLostCommand lost) {
         step(new Sweep(lost, new QueueWalk()));
+    }
+
+    /** Starts a sweep that pauses or resumes the node's waiting pull receives. It replaces an unfinished one. */
+    void pauseWaits(GatewaySilentCommand silent) {
+        unfinished.removeIf(each -> each.cause instanceof GatewaySilentCommand older && older.node() == silent.node());
+        step(new Sweep(silent, new QueueWalk()));
     }
 
     /**
@@ -68,11 +84,17 @@ final class ShardSweeps {
     void write(StateWriter out) {
         out.varint(unfinished.size());
         for (Sweep sweep : unfinished) {
-            out.bool(sweep.lost != null);
-            if (sweep.lost != null) {
-                out.i32(sweep.lost.node());
-                out.i32(sweep.lost.boot());
-                out.i64(sweep.lost.graceMs());
+            if (sweep.cause instanceof GatewayLostCommand lost) {
+                out.u8(LOSS);
+                out.i32(lost.node());
+                out.i32(lost.boot());
+                out.i64(lost.graceMs());
+            } else if (sweep.cause instanceof GatewaySilentCommand silent) {
+                out.u8(SILENCE);
+                out.i32(silent.node());
+                out.bool(silent.silent());
+            } else {
+                out.u8(LIMITS);
             }
             sweep.walk.write(out);
         }
@@ -80,31 +102,35 @@ final class ShardSweeps {
 
     void read(StateReader in) {
         for (int left = in.count(); left > 0; left--) {
-            GatewayLostCommand lost = in.bool() ? new GatewayLostCommand(in.i32(), in.i32(), in.i64()) : null;
-            unfinished.addLast(new Sweep(lost, QueueWalk.read(in)));
+            Payload cause = switch (in.u8()) {
+                case LOSS -> new GatewayLostCommand(in.i32(), in.i32(), in.i64());
+                case SILENCE -> new GatewaySilentCommand(in.i32(), in.bool());
+                default -> null;
+            };
+            unfinished.addLast(new Sweep(cause, QueueWalk.read(in)));
         }
     }
 
     /** One unfinished pass over the shard's groups and queues. */
     private final class Sweep implements QueueWalk.Visitor {
-        /** The lost gateway. It is null after a change of limits, where no client is lost but queues are dispatched. */
-        private final @Nullable GatewayLostCommand lost;
+        /** The command about a gateway. It is null after a change of limits, where queues are only dispatched. */
+        private final @Nullable Payload cause;
 
         private final QueueWalk walk;
 
-        Sweep(@Nullable GatewayLostCommand lost, QueueWalk walk) {
-            this.lost = lost;
+        Sweep(@Nullable Payload cause, QueueWalk walk) {
+            this.cause = cause;
             this.walk = walk;
         }
 
         private boolean isLost(ClientKey client) {
-            return lost != null && client.isOfGateway(lost.node(), lost.boot());
+            return cause instanceof GatewayLostCommand lost && client.isOfGateway(lost.node(), lost.boot());
         }
 
         @Override
         public int group(GroupMachine group) {
             int clients = group.producerCount() + group.sessionStates().size();
-            if (group.isStopped() || clients == 0) {
+            if (group.isStopped() || clients == 0 || cause instanceof GatewaySilentCommand) {
                 return 0;
             }
             commands.change(group, () -> {
@@ -125,17 +151,38 @@ final class ShardSweeps {
             if (affected.isEmpty()) {
                 return 0;
             }
+            if (cause instanceof GatewaySilentCommand silent) {
+                return pause(group, queue, affected, silent);
+            }
             int units = affected.stream()
                     .mapToInt(each -> 1 + each.subscribers().size() + each.unsettledRuns() / RUNS_PER_UNIT)
                     .sum();
-            long graceMs = lost == null ? 0 : lost.graceMs();
+            long graceMs = cause instanceof GatewayLostCommand lost ? lost.graceMs() : 0;
             commands.change(
                     group, () -> affected.forEach(each -> group.loseConsumers(queue, each, this::isLost, graceMs)));
             return units;
         }
 
+        private int pause(GroupMachine group, Queue queue, List<Subscription> affected, GatewaySilentCommand silent) {
+            List<Pulls> pulls = affected.stream()
+                    .map(each -> Objects.requireNonNull(each.pulls()))
+                    .toList();
+            int units = pulls.stream().mapToInt(Pulls::waitingCount).sum();
+            commands.change(
+                    group,
+                    () -> pulls.forEach(each -> {
+                        group.queues().scheduler().touch(queue, each.subscription());
+                        each.setPaused(silent.node(), silent.silent());
+                    }));
+            return units;
+        }
+
         private boolean isAffected(Subscription subscription) {
-            return lost == null
+            if (cause instanceof GatewaySilentCommand silent) {
+                Pulls pulls = subscription.pulls();
+                return pulls != null && pulls.hasAny(silent.node(), !silent.silent());
+            }
+            return cause == null
                     ? subscription.unsettledRuns() > 0
                     : subscription.pulls() != null
                             || subscription.subscribers().stream().anyMatch(subscriber -> isLost(subscriber.client()));

@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.shard.append.ClusterContention;
 import io.sluice.queuegroups.shard.dispatch.TurnClock;
+import io.sluice.queuegroups.shard.leader.Disconnects;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.stats.NodeStats;
 
@@ -14,6 +15,7 @@ record NodeParts(
         NodeStats stats,
         ShardThreads threads,
         ReplicaDisks disks,
+        Disconnects disconnects,
         ClusterContention contention,
         ShardRouter router,
         TurnClock turns) {

@@ -13,6 +13,7 @@ import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.shard.append.ClusterContention;
 import io.sluice.queuegroups.shard.dispatch.TurnClock;
+import io.sluice.queuegroups.shard.leader.Disconnects;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.stats.NodeStats;
 import io.vertx.core.Future;
@@ -38,6 +39,7 @@ public final class ShardNode implements QueueGroups {
     private final ShardThreads threads;
     private final NodeStats stats;
     private final ReplicaDisks disks;
+    private final Disconnects disconnects;
     private final ClusterContention clusterContention;
     private final TurnClock turns;
     private final BusRouter router;
@@ -66,6 +68,7 @@ public final class ShardNode implements QueueGroups {
         this.threads = ShardThreads.start(env.vertx(), env.groups().bodyReaderThreads(), contention);
         this.stats = new NodeStats(env.meters(), env.tenants(), env.tenants().heap());
         this.disks = new ReplicaDisks(env.clocks().steadyMs());
+        this.disconnects = new Disconnects(env.clocks().steadyMs(), env.groups().gatewayLostMs());
         this.clusterContention = new ClusterContention(env.node().id(), contention, env.placement());
         this.turns = new TurnClock(contention::nowNs);
         this.router = new BusRouter(
@@ -151,7 +154,7 @@ public final class ShardNode implements QueueGroups {
         if (shards.containsKey(shard)) {
             return deploy(shard + 1);
         }
-        NodeParts parts = new NodeParts(env, stats, threads, disks, clusterContention, router, turns);
+        NodeParts parts = new NodeParts(env, stats, threads, disks, disconnects, clusterContention, router, turns);
         return env.vertx()
                 .deployVerticle(new ShardVerticle(shard, parts, log -> shards.put(shard, log)))
                 .compose(id -> {
@@ -198,6 +201,11 @@ public final class ShardNode implements QueueGroups {
     @Override
     public void leaderReported(int shard, String node) {
         leadersElsewhere.put(shard, node);
+    }
+
+    @Override
+    public void nodeDisconnected(int node) {
+        disconnects.record(node);
     }
 
     @Override

@@ -251,7 +251,7 @@ final class ShardParts {
                 outbox(),
                 new ShardMeters(env.meters(), shard, node.stats()),
                 Proposer.Limits.of(batchBytes, settings),
-                new Recovery.Patience(env.groups().gatewayLostMs(), env.resumeGraceMs()),
+                new Recovery.Patience(env.groups().gatewayLostMs(), env.resumeGraceMs(), node.disconnects()),
                 env.clocks().steadyMs(),
                 shardStats,
                 node.threads().leaders());

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
@@ -159,6 +160,8 @@ class MachineSimulationTest {
             return more.gatewayLost();
         } else if (dice < 998) {
             return s.random.nextBoolean() ? new DeadLetterActions(s).redrive() : new DeadLetterActions(s).pick();
+        } else if (dice < 1008 && FormatFeature.SILENT_GATEWAYS.isIn(s.model.version)) {
+            return pulls.gatewaySilent();
         } else if (dice < 1070) {
             return pulls.receive();
         } else if (dice < 1147) {

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
@@ -9,6 +10,9 @@ import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.api.command.TickCommand;
@@ -87,6 +91,38 @@ class ManyQueuesTest {
             assertThat(Harness.found(h.machine.groups().liveRuns(1, h.index, Long.MAX_VALUE)))
                     .hasSize(QUEUES);
         }
+    }
+
+    @Test
+    void pausesAndResumesTheWaitsOfASilentGatewayOverSeveralTicks() {
+        ManyQueues shard = new ManyQueues(1, QUEUES);
+        Harness h = shard.h;
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        for (long queue = 1; queue <= QUEUES; queue++) {
+            ReceiveCommand.Request request = new ReceiveCommand.Request(QUEUES + queue, queue, "", 1, 1, 50_000, 1);
+            h.applyUnverified(new ReceiveCommand(List.of(request)).from(1, 1, Harness.ORIGIN, request.number()));
+        }
+        h.apply(new GatewaySilentCommand(1, true).forShard());
+        assertThat(pausedPulls(h)).isBetween(1L, QUEUES - 1L);
+        tickToTheEnd(shard);
+        assertThat(pausedPulls(h)).isEqualTo(QUEUES);
+
+        h.apply(new GatewaySilentCommand(1, false).forShard());
+        tickToTheEnd(shard);
+        // A resume that ran beside the unfinished pause would overtake it.
+        h.apply(new GatewaySilentCommand(1, true).forShard());
+        h.apply(new GatewaySilentCommand(1, false).forShard());
+        tickToTheEnd(shard);
+        assertThat(pausedPulls(h)).isZero();
+        assertThat(consumers(h)).isEqualTo(QUEUES);
+    }
+
+    private static long pausedPulls(Harness h) {
+        return h.machine.mutableGroups().all().stream()
+                .flatMap(group -> group.queues().all().stream())
+                .flatMap(queue -> queue.subscriptions().stream())
+                .filter(subscription -> subscription.pulls().hasAny(1, true))
+                .count();
     }
 
     @Test

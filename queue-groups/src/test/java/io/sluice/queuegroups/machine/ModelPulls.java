@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent.Received;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.ReceiveCommand.Request;
@@ -42,6 +43,7 @@ final class ModelPulls {
         final long untilMs;
         final TreeMap<Long, Message> given = new TreeMap<>();
         boolean waits = true;
+        boolean paused;
         /** Whether it was answered, and nothing is settled of that. */
         boolean repeatable;
         /** The tags of answers that it must still be told, beside that to its first request. */
@@ -73,7 +75,7 @@ final class ModelPulls {
     }
 
     boolean anyWaits() {
-        return all.values().stream().anyMatch(pull -> pull.waits);
+        return all.values().stream().anyMatch(pull -> pull.waits && !pull.paused);
     }
 
     void ask(ClientKey client, Request request) {
@@ -87,6 +89,8 @@ final class ModelPulls {
             all.put(client, new Pull(request, model.nowMs + request.waitMs()));
         } else if (known == null || !known.waits) {
             over(client, request).owed.add(List.of());
+        } else {
+            known.paused = false;
         }
     }
 
@@ -94,6 +98,14 @@ final class ModelPulls {
         Pull pull = all.computeIfAbsent(client, key -> new Pull(request, 0));
         pull.waits = false;
         return pull;
+    }
+
+    void setPaused(int node, boolean paused) {
+        all.forEach((client, pull) -> {
+            if (Origin.unpack(client.origin()).node() == node) {
+                pull.paused = paused;
+            }
+        });
     }
 
     private void cancel(ClientKey client, Request request) {
@@ -123,7 +135,7 @@ final class ModelPulls {
     }
 
     private void give(Pull pull, long tag, Message message, int deliveryCount) {
-        assertThat(pull.waits).isTrue();
+        assertThat(pull.waits && !pull.paused).isTrue();
         // A subscription may have had to wait for its turn.
         assertThat(pull.untilMs >= model.nowMs || queue.subscription != null)
                 .as("within the wait")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.PublishCommand.Ack;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand.Request;
@@ -43,6 +44,14 @@ final class PullActions {
             requests.add(known == null ? fresh() : known);
         }
         return receive(origin, requests);
+    }
+
+    Action gatewaySilent() {
+        int node = 1 + random.nextInt(2);
+        boolean silent = random.nextBoolean();
+        Action action = new Action(new GatewaySilentCommand(node, silent).forShard());
+        action.before = () -> ModelTopic.pulled(model).forEach(queue -> queue.pulls.setPaused(node, silent));
+        return action;
     }
 
     private Request known(long origin) {

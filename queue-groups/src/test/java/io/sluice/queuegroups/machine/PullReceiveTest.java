@@ -8,6 +8,7 @@ import static io.sluice.queuegroups.machine.Harness.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.Effect;
@@ -17,6 +18,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.ShardEvent.Received;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand.Request;
@@ -210,6 +212,37 @@ class PullReceiveTest {
         assertThat(Harness.found(h.machine.consumers().origins())).isEmpty();
         assertThat(h.ids(new Clients(h).send(QUEUE, plain(2, 1)))).isEmpty();
         assertThat(settle(Action.ACK, 0, 1L)).containsExactly(true);
+    }
+
+    private void pauseAWaitingReceive() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.apply(receive(1, 1, 5_000));
+        assertThat(h.apply(new GatewaySilentCommand(1, true).forShard())).isEmpty();
+        h.restart();
+        assertThat(h.ids(clients.send(QUEUE, plain(1, 1)))).isEmpty();
+    }
+
+    @Test
+    void aPausedReceiveGetsMessagesWhenItsNodeIsHeardAgain() {
+        pauseAWaitingReceive();
+        assertThat(h.apply(new GatewaySilentCommand(2, false).forShard())).isEmpty();
+        assertThat(h.ids(h.apply(new GatewaySilentCommand(1, false).forShard())))
+                .containsExactly(1L);
+    }
+
+    @Test
+    void aPausedReceiveGetsMessagesWhenItIsRepeated() {
+        pauseAWaitingReceive();
+        assertThat(h.ids(h.apply(receive(1, 1, 5_000)))).containsExactly(1L);
+    }
+
+    @Test
+    void aPausedReceiveEndsOnTimeAndLeavesItsMessageToOthers() {
+        pauseAWaitingReceive();
+        assertThat(h.machine.nextDueMs()).isLessThanOrEqualTo(h.nowMs + 5_000);
+        assertThat(only(h.tick(5_000), ShardEvent.Received.class))
+                .containsExactly(new ShardEvent.Received(1, 0, List.of()));
+        assertThat(h.ids(h.apply(receive(2, 1, 0)))).containsExactly(1L);
     }
 
     @Test

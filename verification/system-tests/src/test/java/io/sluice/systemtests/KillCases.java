@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
+import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.frame.Deliver;
 import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
+import io.sluice.protocol.frame.Receive;
+import io.sluice.protocol.frame.Received;
 import io.sluice.protocol.frame.Subscribe;
 import io.sluice.protocol.frame.Subscribed;
 import io.sluice.testsupport.Eventually;
@@ -41,9 +44,11 @@ abstract class KillCases {
             load.consumeOn(third).consumeOn(second).produceOn(second).passes(1_000);
             load.takeLongestGapMs();
 
+            DeadPoll poll = new DeadPoll(load, "leader", leader);
             moving.acksBeforeTheKill();
             cluster.local().kill(leader);
             moving.keepsItsUnackedMessagesOnAnotherNode();
+            poll.leasesNoLaterMessage();
             load.passes(2_000);
             Load.tell("leader killed: no confirm for " + load.takeLongestGapMs() + " ms");
             cluster.startNode(leader);
@@ -69,6 +74,7 @@ abstract class KillCases {
                     .produceOn(killed)
                     .passes(1_000);
 
+            DeadPoll poll = new DeadPoll(load, "follower", killed);
             try (RawClient leaving = Eventually.succeeds(() -> subscribe(killed, "follower", load.key()))) {
                 publish(load, leader, "kept");
                 receiveAll(leaving);
@@ -77,6 +83,7 @@ abstract class KillCases {
                 cluster.local().kill(killed);
             }
             moving.keepsItsUnackedMessagesOnAnotherNode();
+            poll.leasesNoLaterMessage();
             load.passes(2_000);
             Load.tell("node of the clients killed: no confirm for " + load.takeLongestGapMs() + " ms");
             awaitMessagesOfTheClientThatLeft(load, "follower", leader);
@@ -160,6 +167,40 @@ abstract class KillCases {
             kept.add(inbox.next());
         }
         return kept;
+    }
+
+    /** A pull receive with a long lease that waits on the node that will be killed. */
+    private static final class DeadPoll {
+        private static final String NAME = "polled";
+        private static final String QUEUE = "orders/" + NAME;
+
+        private final SluiceClient survivor;
+        private final RawClient client;
+
+        DeadPoll(Load load, String tenant, int killed) throws Exception {
+            int other = TestCluster.after(killed, 1);
+            cluster.define(killed, tenant, QUEUE, new JsonObject());
+            TestNode.awaitInForce(cluster.node(other), tenant);
+            survivor = load.connect(other);
+            client = new RawClient(cluster.node(killed).tcp());
+            // The response to the second request shows that the shard has the first one.
+            client.send(
+                    RawClient.connect(tenant, load.key()),
+                    new Receive(1, 1, 0, 20_000, 600_000, QUEUE, ""),
+                    new Receive(2, 1, 0, 0, 600_000, QUEUE, ""));
+            boolean waits = false;
+            while (!waits) {
+                waits = read(client).stream().anyMatch(Received.class::isInstance);
+            }
+        }
+
+        void leasesNoLaterMessage() throws Exception {
+            client.close();
+            try (Publisher publisher = survivor.publisher("orders")) {
+                publisher.publish(NAME, Message.of("later"), (sequence, rejection) -> {});
+            }
+            assertThat(survivor.receiver(QUEUE).receive(1, 20_000)).hasSize(1);
+        }
     }
 
     /** A consumer with unacked messages on the node that will be killed, and its rival on another node. */

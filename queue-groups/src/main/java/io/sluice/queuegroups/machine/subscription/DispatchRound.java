@@ -91,6 +91,9 @@ final class DispatchRound {
 
     /** Performs the dispatch. Afterwards {@link #stepsLeft} and {@link #isPending} have its results. */
     void run() {
+        if (pulls != null) {
+            pulls.expirePausedWaits();
+        }
         if (dispatcher.anyPullWaits()) {
             deliverAndEndWaits();
         } else {

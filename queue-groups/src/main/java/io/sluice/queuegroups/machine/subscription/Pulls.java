@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> the holder has credit only while a dispatch serves a request.
  */
 public final class Pulls {
-    private static final int HEAP_BYTES = 1_200;
+    private static final int HEAP_BYTES = 1_350;
     private static final int LEASE_HEAP_BYTES = 190;
     private static final int REQUEST_HEAP_BYTES = 170;
 
@@ -67,6 +67,8 @@ public final class Pulls {
     private final PullResponses responses = new PullResponses();
     /** The waiting requests without a selector. The others wait in their {@link SelectorGroup}. */
     private final WaitingPulls waiting = new WaitingPulls();
+    /** The waiting requests without a selector whose node may be dead. They get no messages. */
+    private final WaitingPulls paused = new WaitingPulls();
     /** The highest request number of each origin. */
     private final TreeMap<Long, Long> lastRequestNumbers = new TreeMap<>();
 
@@ -123,6 +125,8 @@ public final class Pulls {
             (selector.isAll() ? waiting : subscription.selectorFilter().openPullsOf(selector)).add(request);
         } else if (waitingLists().stream().noneMatch(list -> list.contains(client))) {
             respondEmpty(client);
+        } else {
+            paused.moveTo(waiting, client);
         }
     }
 
@@ -131,10 +135,11 @@ public final class Pulls {
         return last == null || last < client.sender();
     }
 
-    /** Returns the lists of waiting requests: the one without a selector, and one for each selector. */
+    /** Returns the lists of waiting requests: those without a selector, and one for each selector. */
     private List<WaitingPulls> waitingLists() {
-        List<WaitingPulls> lists = new ArrayList<>(1);
+        List<WaitingPulls> lists = new ArrayList<>(2);
         lists.add(waiting);
+        lists.add(paused);
         subscription.selectorFilter().forEachPulls(lists::add);
         return lists;
     }
@@ -149,8 +154,8 @@ public final class Pulls {
     }
 
     /** Returns the number of waiting requests, with and without a selector. */
-    int waitingCount() {
-        return waiting.size() + subscription.selectorFilter().pullCount();
+    public int waitingCount() {
+        return waiting.size() + paused.size() + subscription.selectorFilter().pullCount();
     }
 
     WaitingPulls withoutSelector() {
@@ -288,6 +293,24 @@ public final class Pulls {
         lastRequestNumbers.keySet().removeIf(origin -> lost.test(new ClientKey(origin, 0)));
     }
 
+    /** Returns whether a request of the node without a selector waits, and is paused or not. */
+    public boolean hasAny(int node, boolean isPaused) {
+        return (isPaused ? paused : waiting).ofNode(node).findAny().isPresent();
+    }
+
+    /** Pauses or resumes the node's waiting requests without a selector. */
+    public void setPaused(int node, boolean pauses) {
+        WaitingPulls from = pauses ? waiting : paused;
+        from.ofNode(node).toList().forEach(client -> from.moveTo(pauses ? paused : waiting, client));
+    }
+
+    /** Sends an empty response to the paused requests whose wait is over. */
+    void expirePausedWaits() {
+        if (!paused.isEmpty()) {
+            paused.expire(context.nowMs(), this::respondEmpty);
+        }
+    }
+
     /** Visits each origin whose request numbers are stored, whether or not one of its requests waits. */
     public void forEachOrigin(LongConsumer visitor) {
         lastRequestNumbers.keySet().forEach(visitor::accept);
@@ -423,7 +446,7 @@ public final class Pulls {
     long nextDueMs(long graceMs) {
         Lease lease = holder.firstToExpire();
         long endMs = lease == null ? Run.NEVER : lease.endMs();
-        return Math.min(endMs, waiting.dueMs(graceMs));
+        return Math.min(endMs, Math.min(waiting.dueMs(graceMs), paused.dueMs(0)));
     }
 
     /** Requeues all messages that pull receives have checked out, without a failure. */
@@ -448,6 +471,7 @@ public final class Pulls {
     /** Refuses all waiting requests, because the subscription's clients are being closed. The leases stay. */
     public void close(ErrorCode code, String reason) {
         waiting.clear(client -> refuse(client, code, reason));
+        paused.clear(client -> refuse(client, code, reason));
         refuseWithSelectors(code, reason);
     }
 
@@ -466,6 +490,9 @@ public final class Pulls {
         holder.write(out);
         responses.write(out);
         waiting.write(out);
+        if (out.has(FormatFeature.SILENT_GATEWAYS)) {
+            paused.write(out);
+        }
         out.varint(lastRequestNumbers.size());
         lastRequestNumbers.forEach((origin, number) -> {
             out.i64(origin);
@@ -477,6 +504,9 @@ public final class Pulls {
     void read(StateReader in) {
         responses.read(in);
         waiting.read(in);
+        if (in.has(FormatFeature.SILENT_GATEWAYS)) {
+            paused.read(in);
+        }
         for (int left = in.count(); left > 0; left--) {
             lastRequestNumbers.put(in.i64(), in.varint());
         }

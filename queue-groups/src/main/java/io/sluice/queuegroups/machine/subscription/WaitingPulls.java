@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The waiting pull receives that have the same selector, or none, in the order of their arrival. Each
- * {@link SelectorGroup} has one such list, and {@link Pulls} has the one without a selector.
+ * {@link SelectorGroup} has one such list, and {@link Pulls} has those without a selector.
  */
 final class WaitingPulls {
     private static final Comparator<PullRequest> BY_END = Comparator.comparingLong(PullRequest::untilMs)
@@ -55,6 +56,20 @@ final class WaitingPulls {
         byClient.keySet().forEach(ended);
         byClient.clear();
         byEnd.clear();
+    }
+
+    /** Moves the request to the end of the other list, if it is in this one. */
+    void moveTo(WaitingPulls other, ClientKey client) {
+        PullRequest request = byClient.get(client);
+        if (request != null) {
+            remove(client);
+            other.add(request);
+        }
+    }
+
+    /** Returns the clients of the node's requests, in the order of their arrival. */
+    Stream<ClientKey> ofNode(int node) {
+        return byClient.keySet().stream().filter(client -> client.isOfGateway(node, Integer.MAX_VALUE));
     }
 
     boolean contains(ClientKey client) {

@@ -29,6 +29,7 @@ final class GatewayWatch {
         private long heardMs;
         private boolean spoke;
         private boolean lost;
+        private boolean silent;
     }
 
     /**
@@ -75,6 +76,7 @@ final class GatewayWatch {
             known.heardMs = nowMs;
             known.spoke = true;
             known.lost = false;
+            known.silent = false;
         }
         return null;
     }
@@ -100,7 +102,11 @@ final class GatewayWatch {
     }
 
     private boolean misses(Gateway gateway, long nowMs) {
-        return !gateway.spoke || nowMs - gateway.heardMs > lostAfterMs / 4;
+        return !gateway.spoke || isOverdue(gateway, nowMs);
+    }
+
+    private boolean isOverdue(Gateway gateway, long nowMs) {
+        return nowMs - gateway.heardMs > lostAfterMs / 4;
     }
 
     /** Whether the state may still hold something of a gateway that it {@link #misses}. */
@@ -126,6 +132,19 @@ final class GatewayWatch {
             }
         });
         return lost;
+    }
+
+    /** Returns the nodes whose gateways have missed two keep-alives, each once per silence. Call it after a look. */
+    List<Integer> takeSilent(long nowMs) {
+        List<Integer> silent = new ArrayList<>();
+        byNode.int2ObjectEntrySet().forEach(each -> {
+            Gateway gateway = each.getValue();
+            if (!gateway.silent && isOverdue(gateway, nowMs)) {
+                gateway.silent = true;
+                silent.add(each.getIntKey());
+            }
+        });
+        return silent;
     }
 
     /** Returns the losses that cover those origins of the state that are already given up, each loss once. */

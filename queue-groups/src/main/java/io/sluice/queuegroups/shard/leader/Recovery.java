@@ -38,6 +38,7 @@ public final class Recovery {
     private final LongSupplier steadyMs;
     private final Origin self;
     private final GatewayWatch watch;
+    private final SilentNodes silent;
     private final Reconciliation<long[]> gateways;
     private final ConsumerSync sync = new ConsumerSync();
     private boolean owesGreeting;
@@ -81,8 +82,9 @@ public final class Recovery {
      *
      * @param lostAfterMs the silence after which a gateway is declared lost
      * @param resumeGraceMs how long a consumer can be resumed after its connection is lost
+     * @param disconnects the closed connections of other nodes, whose pull receives pause at once
      */
-    public record Patience(long lostAfterMs, long resumeGraceMs) {}
+    public record Patience(long lostAfterMs, long resumeGraceMs, Disconnects disconnects) {}
 
     /** @param steadyMs a clock that never jumps */
     Recovery(
@@ -98,6 +100,7 @@ public final class Recovery {
         this.steadyMs = steadyMs;
         this.self = new Origin(node.number(), node.boot(), 0);
         this.watch = new GatewayWatch(patience.lostAfterMs(), patience.resumeGraceMs());
+        this.silent = new SilentNodes(leader, node.number(), reads.machine()::machineVersion, patience.disconnects());
         this.gateways = new Reconciliation<>(
                 "gateways", leader, steadyMs, () -> look().compose(looked -> reads.origins()), this::reconcile);
     }
@@ -108,6 +111,7 @@ public final class Recovery {
     void leading() {
         watch.reset(nowMs());
         noteAlive(self);
+        silent.leading();
         owesGreeting = true;
         gateways.request();
     }
@@ -144,6 +148,7 @@ public final class Recovery {
             return false;
         }
         noteAlive(origin);
+        silent.heard(origin.node());
         return true;
     }
 
@@ -185,6 +190,8 @@ public final class Recovery {
             for (Lost lost : watch.look(nowMs())) {
                 gateways.propose(command(lost));
             }
+            watch.takeSilent(nowMs()).forEach(silent::pause);
+            silent.pauseDisconnected();
         }
         gateways.poll();
         look().onFailure(Recovery::failed).onSuccess(looked -> {

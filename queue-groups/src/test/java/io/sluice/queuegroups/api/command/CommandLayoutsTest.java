@@ -332,6 +332,12 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(payload);
     }
 
+    @Test
+    void theCommandAboutASilentGatewayReadsWhatItWrites() throws ReflectiveOperationException {
+        assertThat(new GatewaySilentCommand(65_535, true).layout()).isEqualTo(7);
+        eachPayloadReadsWhatItWrites(new GatewaySilentCommand(65_535, true));
+    }
+
     static Stream<Payload> ofDeferredMessages() {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, MessageFormat.HAS_DEFERRAL));
         return Stream.of(
@@ -418,7 +424,7 @@ class CommandLayoutsTest {
                         ofLinks(),
                         ofModes(),
                         ofDeferredMessages(),
-                        Stream.<Payload>of(keepingASubscription()))
+                        Stream.<Payload>of(keepingASubscription(), new GatewaySilentCommand(1, true)))
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());

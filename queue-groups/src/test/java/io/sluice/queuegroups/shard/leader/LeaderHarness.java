@@ -77,6 +77,7 @@ final class LeaderHarness implements AutoCloseable {
     /** The clock by which gateways are silent. */
     final AtomicLong steadyMs = new AtomicLong(1_000_000);
 
+    final Disconnects disconnects = new Disconnects(steadyMs::get, 10_000);
     final BlockingQueue<EventBatch> batches = new LinkedBlockingQueue<>();
     /** The time that each command seems to take. */
     volatile long applyNs;
@@ -108,7 +109,7 @@ final class LeaderHarness implements AutoCloseable {
                 new EventOutbox(vertx.eventBus(), 0, () -> 1, () -> 1, queue::sharing),
                 new ShardMeters(meters, 0, stats),
                 new Proposer.Limits(256 << 10, 2, 0),
-                new Recovery.Patience(10_000, 5_000),
+                new Recovery.Patience(10_000, 5_000, disconnects),
                 steadyMs::get,
                 new ShardStats(0, stats, new DroppedMessages("shard-0", stats, new Events(() -> 0)), group -> {}),
                 vertx.createSharedWorkerExecutor("leaders", 1));

@@ -13,11 +13,14 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.bus.EventBatch;
+import io.sluice.queuegroups.machine.MachineProbe;
 import io.sluice.queuegroups.machine.store.TenantLedger;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxTest;
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a leader does about gateways and consumers that it hears nothing of. */
 @VertxTest
 class RecoveryTest {
+    private static final Origin ELSEWHERE = new Origin(5, 1, 0);
+
     private LeaderHarness shard;
     private int producer;
     private int epoch;
@@ -88,6 +93,71 @@ class RecoveryTest {
         Effect.Deliver again = shard.next(Effect.Deliver.class);
         assertThat(again.sender()).isEqualTo(3);
         assertThat(again.deliveryCount()).isEqualTo(2);
+    }
+
+    /** Lets a receive of the other node wait, in the given format version. */
+    private void receiveElsewhere(int version) throws Exception {
+        shard.send(new RaiseVersionCommand(version).forShard());
+        shard.awaitIdle();
+        ReceiveCommand.Request request = new ReceiveCommand.Request(1, QUEUE, "", 1, 1_000, 60_000, 1_000);
+        shard.sendFrom(ELSEWHERE, new ReceiveCommand(List.of(request)).from(TENANT, GROUP, ELSEWHERE.pack(), 1));
+        assertThat(isPaused()).isFalse();
+    }
+
+    private boolean isPaused() throws Exception {
+        shard.awaitIdle();
+        return shard.machine.read(now -> MachineProbe.pulls(now, GROUP, QUEUE).hasAny(ELSEWHERE.node(), true));
+    }
+
+    @Test
+    void theReceivesOfAnotherNodePauseDuringEachSilence() throws Exception {
+        receiveElsewhere(FormatVersion.NEWEST);
+        for (int silence = 1; silence <= 2; silence++) {
+            shard.pass(2_500);
+            assertThat(isPaused()).isFalse();
+            shard.pass(500);
+            assertThat(isPaused()).isTrue();
+            shard.log.refuse(1);
+            shard.sendFrom(ELSEWHERE);
+            assertThat(isPaused()).isTrue();
+            shard.sendFrom(ELSEWHERE);
+            assertThat(isPaused()).isFalse();
+        }
+    }
+
+    @Test
+    void aDisconnectPausesReceivesWithTheNextBatchButFlappingDoesNot() throws Exception {
+        receiveElsewhere(FormatVersion.NEWEST);
+        shard.disconnects.record(ELSEWHERE.node());
+        shard.sendFrom(ELSEWHERE);
+        assertThat(isPaused()).as("after a late message of the dead process").isTrue();
+        shard.pass(1_000);
+        shard.disconnects.record(ELSEWHERE.node());
+        shard.sendFrom(ELSEWHERE);
+        assertThat(isPaused()).isFalse();
+    }
+
+    @Test
+    void aNewLeaderPausesADisconnectedNodeAndResumesWhatItHasNotPaused() throws Exception {
+        receiveElsewhere(FormatVersion.NEWEST);
+        shard.send(new GatewaySilentCommand(ELSEWHERE.node(), true).forShard());
+        assertThat(isPaused()).isTrue();
+        shard.leadAgain();
+        shard.sendFrom(ELSEWHERE);
+        assertThat(isPaused()).isFalse();
+
+        shard.disconnects.record(ELSEWHERE.node());
+        shard.leadAgain();
+        assertThat(isPaused()).isTrue();
+    }
+
+    @Test
+    void noReceivePausesInFormat6() throws Exception {
+        receiveElsewhere(6);
+        shard.disconnects.record(ELSEWHERE.node());
+        shard.pass(5_000);
+        shard.awaitIdle();
+        assertThat(shard.logged().stream().flatMap(List::stream)).doesNotContain("GATEWAY_SILENT");
     }
 
     private long[] origins() {
