@@ -92,6 +92,7 @@ final class ShardSweeps {
             } else if (sweep.cause instanceof GatewaySilentCommand silent) {
                 out.u8(SILENCE);
                 out.i32(silent.node());
+                out.i32(silent.firstBoot());
                 out.bool(silent.silent());
             } else {
                 out.u8(LIMITS);
@@ -104,7 +105,7 @@ final class ShardSweeps {
         for (int left = in.count(); left > 0; left--) {
             Payload cause = switch (in.u8()) {
                 case LOSS -> new GatewayLostCommand(in.i32(), in.i32(), in.i64());
-                case SILENCE -> new GatewaySilentCommand(in.i32(), in.bool());
+                case SILENCE -> new GatewaySilentCommand(in.i32(), in.i32(), in.bool());
                 default -> null;
             };
             unfinished.addLast(new Sweep(cause, QueueWalk.read(in)));
@@ -172,7 +173,7 @@ final class ShardSweeps {
                     group,
                     () -> pulls.forEach(each -> {
                         group.queues().scheduler().touch(queue, each.subscription());
-                        each.setPaused(silent.node(), silent.silent());
+                        each.pauseOrResume(silent);
                     }));
             return units;
         }
@@ -180,7 +181,7 @@ final class ShardSweeps {
         private boolean isAffected(Subscription subscription) {
             if (cause instanceof GatewaySilentCommand silent) {
                 Pulls pulls = subscription.pulls();
-                return pulls != null && pulls.hasAny(silent.node(), !silent.silent());
+                return pulls != null && pulls.isAffectedBy(silent);
             }
             return cause == null
                     ? subscription.unsettledRuns() > 0

@@ -102,16 +102,16 @@ class ManyQueuesTest {
             ReceiveCommand.Request request = new ReceiveCommand.Request(QUEUES + queue, queue, "", 1, 1, 50_000, 1);
             h.applyUnverified(new ReceiveCommand(List.of(request)).from(1, 1, Harness.ORIGIN, request.number()));
         }
-        h.apply(new GatewaySilentCommand(1, true).forShard());
+        h.apply(new GatewaySilentCommand(1, 1, true).forShard());
         assertThat(pausedPulls(h)).isBetween(1L, QUEUES - 1L);
         tickToTheEnd(shard);
         assertThat(pausedPulls(h)).isEqualTo(QUEUES);
 
-        h.apply(new GatewaySilentCommand(1, false).forShard());
+        h.apply(new GatewaySilentCommand(1, 1, false).forShard());
         tickToTheEnd(shard);
         // A resume that ran beside the unfinished pause would overtake it.
-        h.apply(new GatewaySilentCommand(1, true).forShard());
-        h.apply(new GatewaySilentCommand(1, false).forShard());
+        h.apply(new GatewaySilentCommand(1, 1, true).forShard());
+        h.apply(new GatewaySilentCommand(1, 1, false).forShard());
         tickToTheEnd(shard);
         assertThat(pausedPulls(h)).isZero();
         assertThat(consumers(h)).isEqualTo(QUEUES);
@@ -121,7 +121,7 @@ class ManyQueuesTest {
         return h.machine.mutableGroups().all().stream()
                 .flatMap(group -> group.queues().all().stream())
                 .flatMap(queue -> queue.subscriptions().stream())
-                .filter(subscription -> subscription.pulls().hasAny(1, true))
+                .filter(subscription -> subscription.pulls().isAffectedBy(new GatewaySilentCommand(1, 1, false)))
                 .count();
     }
 

@@ -49,7 +49,7 @@ final class PullActions {
     Action gatewaySilent() {
         int node = 1 + random.nextInt(2);
         boolean silent = random.nextBoolean();
-        Action action = new Action(new GatewaySilentCommand(node, silent).forShard());
+        Action action = new Action(new GatewaySilentCommand(node, 1, silent).forShard());
         action.before = () -> ModelTopic.pulled(model).forEach(queue -> queue.pulls.setPaused(node, silent));
         return action;
     }

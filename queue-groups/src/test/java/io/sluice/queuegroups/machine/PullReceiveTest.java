@@ -217,7 +217,7 @@ class PullReceiveTest {
     private void pauseAWaitingReceive() {
         h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
         h.apply(receive(1, 1, 5_000));
-        assertThat(h.apply(new GatewaySilentCommand(1, true).forShard())).isEmpty();
+        assertThat(h.apply(new GatewaySilentCommand(1, 1, true).forShard())).isEmpty();
         h.restart();
         assertThat(h.ids(clients.send(QUEUE, plain(1, 1)))).isEmpty();
     }
@@ -225,8 +225,8 @@ class PullReceiveTest {
     @Test
     void aPausedReceiveGetsMessagesWhenItsNodeIsHeardAgain() {
         pauseAWaitingReceive();
-        assertThat(h.apply(new GatewaySilentCommand(2, false).forShard())).isEmpty();
-        assertThat(h.ids(h.apply(new GatewaySilentCommand(1, false).forShard())))
+        assertThat(h.apply(new GatewaySilentCommand(2, 1, false).forShard())).isEmpty();
+        assertThat(h.ids(h.apply(new GatewaySilentCommand(1, 1, false).forShard())))
                 .containsExactly(1L);
     }
 

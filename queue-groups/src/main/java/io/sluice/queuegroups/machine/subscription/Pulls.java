@@ -6,6 +6,7 @@ import io.sluice.protocol.Selector;
 import io.sluice.protocol.frame.Nack;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent.Received;
+import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
@@ -293,15 +294,19 @@ public final class Pulls {
         lastRequestNumbers.keySet().removeIf(origin -> lost.test(new ClientKey(origin, 0)));
     }
 
-    /** Returns whether a request of the node without a selector waits, and is paused or not. */
-    public boolean hasAny(int node, boolean isPaused) {
-        return (isPaused ? paused : waiting).ofNode(node).findAny().isPresent();
+    /** Returns whether {@link #pauseOrResume} would change anything. */
+    public boolean isAffectedBy(GatewaySilentCommand command) {
+        return (command.silent() ? waiting : paused)
+                .ofNode(command.node(), command.firstBoot())
+                .findAny()
+                .isPresent();
     }
 
-    /** Pauses or resumes the node's waiting requests without a selector. */
-    public void setPaused(int node, boolean pauses) {
-        WaitingPulls from = pauses ? waiting : paused;
-        from.ofNode(node).toList().forEach(client -> from.moveTo(pauses ? paused : waiting, client));
+    /** Pauses or resumes a node's waiting requests without a selector. */
+    public void pauseOrResume(GatewaySilentCommand command) {
+        WaitingPulls from = command.silent() ? waiting : paused;
+        WaitingPulls to = command.silent() ? paused : waiting;
+        from.ofNode(command.node(), command.firstBoot()).toList().forEach(client -> from.moveTo(to, client));
     }
 
     /** Sends an empty response to the paused requests whose wait is over. */

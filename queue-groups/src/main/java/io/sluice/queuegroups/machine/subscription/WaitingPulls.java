@@ -67,9 +67,11 @@ final class WaitingPulls {
         }
     }
 
-    /** Returns the clients of the node's requests, in the order of their arrival. */
-    Stream<ClientKey> ofNode(int node) {
-        return byClient.keySet().stream().filter(client -> client.isOfGateway(node, Integer.MAX_VALUE));
+    /** Returns the clients of the node's requests from that boot on, in the order of their arrival. */
+    Stream<ClientKey> ofNode(int node, int firstBoot) {
+        return byClient.keySet().stream()
+                .filter(client ->
+                        client.isOfGateway(node, Integer.MAX_VALUE) && !client.isOfGateway(node, firstBoot - 1));
     }
 
     boolean contains(ClientKey client) {

@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  * <p>Safe for any thread.
  */
 public final class Disconnects {
+    private static final long FRESH_MS = 1_000;
+
     private final LongSupplier steadyMs;
     private final long lostAfterMs;
     private final Map<Integer, Disconnect> byNode = new ConcurrentHashMap<>();
@@ -49,7 +51,7 @@ public final class Disconnects {
 
     /** Returns whether the node has disconnected so recently that messages of its dead process may still arrive. */
     boolean isFresh(int node) {
-        return isWithin(node, lostAfterMs / 10);
+        return isWithin(node, FRESH_MS);
     }
 
     private boolean isWithin(int node, long ms) {

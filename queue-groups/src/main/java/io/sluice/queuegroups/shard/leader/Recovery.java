@@ -118,6 +118,7 @@ public final class Recovery {
 
     /** A group came to this shard, or continues after a hold. Its gateways may have been given up meanwhile. */
     void groupsCame() {
+        silent.groupsCame();
         gateways.request();
     }
 
@@ -148,7 +149,7 @@ public final class Recovery {
             return false;
         }
         noteAlive(origin);
-        silent.heard(origin.node());
+        silent.heard(origin);
         return true;
     }
 

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.shard.leader;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.shard.append.Pending;
 import io.sluice.queuegroups.shard.leader.Reconciliation.Leader;
@@ -10,7 +11,7 @@ import java.util.function.IntSupplier;
 
 /**
  * Pauses the waiting pull receives of another node at the first sign that it is dead, and resumes them when it is heard
- * again (docs/adr/0286). Call it only while the replica leads.
+ * again (docs/adr/0286).
  *
  * <p><em>Confined to:</em> the shard's context.
  */
@@ -40,11 +41,18 @@ final class SilentNodes {
         pauseDisconnected();
     }
 
-    void heard(int node) {
+    /** Resumes each node again when it is heard, since a resume skips the groups that are held for a move. */
+    void groupsCame() {
+        resumed.clear();
+    }
+
+    /** Resumes the origin's boot. The receives of an earlier boot stay paused until they are removed. */
+    void heard(Origin origin) {
+        int node = origin.node();
         pauseDisconnected();
         if (!resumed.contains(node) && isSupported() && !disconnects.isFresh(node)) {
             resumed.add(node);
-            leader.propose(new Pending(new GatewaySilentCommand(node, false).forShard(), failure -> {
+            leader.propose(new Pending(new GatewaySilentCommand(node, origin.boot(), false).forShard(), failure -> {
                 if (failure != null) {
                     resumed.remove(node);
                 }
@@ -65,7 +73,7 @@ final class SilentNodes {
     void pause(int node) {
         if (node != self && isSupported()) {
             resumed.remove(node);
-            leader.propose(new Pending(new GatewaySilentCommand(node, true).forShard(), failure -> {}));
+            leader.propose(new Pending(new GatewaySilentCommand(node, 0, true).forShard(), failure -> {}));
         }
     }
 

@@ -334,8 +334,8 @@ class CommandLayoutsTest {
 
     @Test
     void theCommandAboutASilentGatewayReadsWhatItWrites() throws ReflectiveOperationException {
-        assertThat(new GatewaySilentCommand(65_535, true).layout()).isEqualTo(7);
-        eachPayloadReadsWhatItWrites(new GatewaySilentCommand(65_535, true));
+        assertThat(new GatewaySilentCommand(65_535, 1, true).layout()).isEqualTo(7);
+        eachPayloadReadsWhatItWrites(new GatewaySilentCommand(65_535, 1, true));
     }
 
     static Stream<Payload> ofDeferredMessages() {
@@ -424,7 +424,7 @@ class CommandLayoutsTest {
                         ofLinks(),
                         ofModes(),
                         ofDeferredMessages(),
-                        Stream.<Payload>of(keepingASubscription(), new GatewaySilentCommand(1, true)))
+                        Stream.<Payload>of(keepingASubscription(), new GatewaySilentCommand(1, 1, true)))
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));
         assertThat(tried).containsExactlyInAnyOrder(CommandType.values());

@@ -172,6 +172,10 @@ final class LeaderHarness implements AutoCloseable {
         }
     }
 
+    void groupsCame() throws Exception {
+        run(leader::groupsCame);
+    }
+
     void leadAgain() throws Exception {
         run(leader::leading);
     }

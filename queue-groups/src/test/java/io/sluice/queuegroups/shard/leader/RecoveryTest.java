@@ -106,7 +106,8 @@ class RecoveryTest {
 
     private boolean isPaused() throws Exception {
         shard.awaitIdle();
-        return shard.machine.read(now -> MachineProbe.pulls(now, GROUP, QUEUE).hasAny(ELSEWHERE.node(), true));
+        return shard.machine.read(now -> MachineProbe.pulls(now, GROUP, QUEUE)
+                .isAffectedBy(new GatewaySilentCommand(ELSEWHERE.node(), 1, false)));
     }
 
     @Test
@@ -140,7 +141,7 @@ class RecoveryTest {
     @Test
     void aNewLeaderPausesADisconnectedNodeAndResumesWhatItHasNotPaused() throws Exception {
         receiveElsewhere(FormatVersion.NEWEST);
-        shard.send(new GatewaySilentCommand(ELSEWHERE.node(), true).forShard());
+        shard.send(new GatewaySilentCommand(ELSEWHERE.node(), 1, true).forShard());
         assertThat(isPaused()).isTrue();
         shard.leadAgain();
         shard.sendFrom(ELSEWHERE);
@@ -149,6 +150,33 @@ class RecoveryTest {
         shard.disconnects.record(ELSEWHERE.node());
         shard.leadAgain();
         assertThat(isPaused()).isTrue();
+    }
+
+    @Test
+    void aRestartedNodeDoesNotResumeTheReceivesOfItsDeadProcess() throws Exception {
+        receiveElsewhere(FormatVersion.NEWEST);
+        shard.pass(3_000);
+        assertThat(isPaused()).isTrue();
+        // GATEWAY_LOST would remove them first.
+        shard.log.refuse(1);
+        shard.sendFrom(new Origin(ELSEWHERE.node(), ELSEWHERE.boot() + 1, 0));
+        assertThat(isPaused()).isTrue();
+    }
+
+    @Test
+    void theReceivesOfAHeldGroupResumeAfterTheHold() throws Exception {
+        receiveElsewhere(FormatVersion.NEWEST);
+        shard.pass(3_000);
+        assertThat(isPaused()).isTrue();
+        shard.send(new HoldGroupCommand(9, HoldGroupCommand.Step.HOLD).forGroup(TENANT, GROUP));
+        shard.awaitIdle();
+        shard.sendFrom(ELSEWHERE);
+        shard.awaitIdle();
+        shard.send(new HoldGroupCommand(9, HoldGroupCommand.Step.LIFT).forGroup(TENANT, GROUP));
+        assertThat(isPaused()).isTrue();
+        shard.groupsCame();
+        shard.sendFrom(ELSEWHERE);
+        assertThat(isPaused()).isFalse();
     }
 
     @Test
