@@ -159,8 +159,7 @@ final class NodeStarter {
         requireShards(groups, tenants, reports.last(), logs);
         reports.own().holds(groups::shards);
         reports.own().measures(new LoadMeter(registry, System::nanoTime));
-        reports.inform(groups);
-        logs.health().onDisconnect(node -> disconnected(tenants.clusterMap().number(node), groups));
+        informAboutNodes(groups, reports, logs, tenants);
         shardsOpen.complete(RoutedShards.Open.of(
                 groups, config.groups(), () -> tenants.clusterMap().usableShards()));
         parts.add("usage records", tenants.recordUsage());
@@ -181,11 +180,16 @@ final class NodeStarter {
         return node(endpoints, data, reports, gateway, List.of(certificate::reload, security::reload, admin::reload));
     }
 
-    /** @param number 0 for a node that is no member */
-    private static void disconnected(int number, QueueGroups groups) {
-        if (number != 0) {
-            groups.nodeDisconnected(number);
-        }
+    private static void informAboutNodes(
+            QueueGroups groups, ClusterReports reports, LogNode logs, TenantManager tenants) {
+        reports.inform(groups);
+        logs.health().onDisconnect(node -> {
+            int number = tenants.clusterMap().number(node);
+            // A node that is no member has the number 0.
+            if (number != 0) {
+                groups.nodeDisconnected(number);
+            }
+        });
     }
 
     private static void reportControl(ClusterReports reports, TenantManager tenants, AdminTokenSource admin) {
