@@ -51,6 +51,7 @@ final class HeldPublisher implements ClientProducer.Listener {
     private final Predicate<Held> withinRules = this::isWithinRules;
     private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
     private long openingSinceNs;
+    private long openedNs;
 
     /** Their publishes must have outcomes before this one sends more. */
     private List<HeldPublisher> earlier = List.of();
@@ -222,6 +223,7 @@ final class HeldPublisher implements ClientProducer.Listener {
 
     void opened(ClientProducer opened) {
         producer = opened;
+        openedNs = owner.nowNs();
         firstNewSequence = opened.nextSequence();
         closeWhenSent();
         pumpLater();
@@ -270,8 +272,11 @@ final class HeldPublisher implements ClientProducer.Listener {
         return first;
     }
 
-    /** Rejects what is held since then or longer. */
+    /** Rejects what has waited for credit since then or longer. Opening the producer has a timeout of its own. */
     void rejectHeldSince(long ns) {
+        if (!isOpen() || openedNs - ns > 0) {
+            return;
+        }
         for (Held late : held.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
             String over = overRate(late) + ", or the node has much to do";
             reject(release(late), new Refusal(ErrorCode.THROTTLED, over, owner.refuse()));

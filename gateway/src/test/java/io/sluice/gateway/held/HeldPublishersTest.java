@@ -227,6 +227,18 @@ final class HeldPublishersTest {
         assertThat(wire.memory().received().usedBytes()).isZero();
     }
 
+    @Test
+    void theTimeToOpenTheProducerIsNotAWaitForCredit() {
+        publish(2, 1_000);
+        loop.pass(3 * WAIT_MS);
+        open(1);
+        assertThat(sent).hasSize(1);
+        loop.pass(WAIT_MS / 2);
+        assertThat(retriesMs).isEmpty();
+        loop.pass(WAIT_MS);
+        assertThat(retriesMs).hasSize(1);
+    }
+
     private static HeldPublish to(String queue, int bytes) {
         return new HeldPublish(null, queue, 0, false, MessageWriter.toBuffer(Message.of(new byte[bytes])));
     }
