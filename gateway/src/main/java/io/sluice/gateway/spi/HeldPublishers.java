@@ -15,7 +15,8 @@ public interface HeldPublishers {
      * What may wait for credit.
      *
      * @param bytes of messages; one may always wait, whatever its size
-     * @param ms for how long once the producer is open, 0 for any time; not for clients that name their producers, since it leaves gaps
+     * @param ms for how long once the producer is open, 0 for any time; not for clients that name their producers,
+     *     since it leaves gaps
      */
     public record Bounds(int bytes, int ms) {
         public static Bounds ofBytes(int bytes) {
