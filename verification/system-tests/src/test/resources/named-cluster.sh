@@ -69,7 +69,12 @@ for log in n2 n3; do
     sleep 1
   done
 done
-get fd00::1 /v1/cluster | grep 'starting or stopping' >/dev/null || { echo "n1 shows stranded nodes as healthy"; exit 1; }
+# Their first reports may reach n1 after the refusals.
+began=$SECONDS
+until [[ $(get fd00::1 /v1/cluster | grep -o 'starting or stopping' | wc -l) == 2 ]]; do
+  ((SECONDS - began < 30)) || { echo "n1 does not show two stranded nodes:"; get fd00::1 /v1/cluster; exit 1; }
+  sleep 1
+done
 swapped=$(sed 's/fd00::2 n2/fd00::4 n2/; s/fd00::4 n3/fd00::2 n3/' hosts)
 echo "$swapped" >hosts
 await 70 fd00::1 fd00::2 fd00::4
