@@ -98,19 +98,19 @@ class ConsoleIT {
         LocalNode node = cluster.node(0);
         signInAsOperator(node);
         browser.go("new");
-        browser.type("name", "caps");
-        browser.sees("create tenant caps");
+        browser.type("name", "berets");
+        browser.sees("create tenant berets");
         browser.loseNextResponse("PUT");
         browser.click("Create tenant");
         browser.sees("To get its secret, do the same again");
         browser.fitsAPhone("lost-response");
         browser.click("Create tenant");
-        browser.sees("caps is ready");
+        browser.sees("berets is ready");
         browser.click("Send");
         browser.sees("Confirmed in orders/created");
         browser.click("I have the API key");
 
-        browser.go("tenant/caps/keys");
+        browser.go("tenant/berets/keys");
         browser.type("name", "second");
         browser.loseNextResponse("POST");
         browser.click("Create API key");
@@ -119,8 +119,8 @@ class ConsoleIT {
         browser.sees("slk_");
         String key = browser.first("code.secret").getText();
         browser.click("Sign out");
-        signIn(node, "caps", key);
-        browser.sees("caps is not throttled");
+        signIn(node, "berets", key);
+        browser.sees("berets is not throttled");
     }
 
     @Test
