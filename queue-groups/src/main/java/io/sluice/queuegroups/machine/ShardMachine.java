@@ -176,7 +176,7 @@ public final class ShardMachine {
             case SET_LIMITS -> setLimits(MachineLimits.read(command.payload()));
             case GRANT_UNACKED -> ledgers().grant(GrantUnackedCommand.read(command.payload()));
             case GATEWAY_LOST -> sweeps.loseGateway(GatewayLostCommand.read(command.payload()));
-            case GATEWAY_SILENT -> sweeps.pauseWaits(GatewaySilentCommand.read(command.payload()));
+            case GATEWAY_SILENT -> sweeps.pauseOrResume(GatewaySilentCommand.read(command.payload()));
             case DEFINE_GROUP -> commands.defineGroup(command);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 commands.move(command, area, firstOrdinal);

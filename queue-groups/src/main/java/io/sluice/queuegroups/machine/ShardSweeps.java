@@ -52,7 +52,7 @@ final class ShardSweeps {
     }
 
     /** Starts a sweep that pauses or resumes the node's waiting pull receives. It replaces an unfinished one. */
-    void pauseWaits(GatewaySilentCommand silent) {
+    void pauseOrResume(GatewaySilentCommand silent) {
         unfinished.removeIf(each -> each.cause instanceof GatewaySilentCommand older && older.node() == silent.node());
         step(new Sweep(silent, new QueueWalk()));
     }
@@ -153,7 +153,7 @@ final class ShardSweeps {
                 return 0;
             }
             if (cause instanceof GatewaySilentCommand silent) {
-                return pause(group, queue, affected, silent);
+                return changePulls(group, queue, affected, silent);
             }
             int units = affected.stream()
                     .mapToInt(each -> 1 + each.subscribers().size() + each.unsettledRuns() / RUNS_PER_UNIT)
@@ -164,7 +164,8 @@ final class ShardSweeps {
             return units;
         }
 
-        private int pause(GroupMachine group, Queue queue, List<Subscription> affected, GatewaySilentCommand silent) {
+        private int changePulls(
+                GroupMachine group, Queue queue, List<Subscription> affected, GatewaySilentCommand silent) {
             List<Pulls> pulls = affected.stream()
                     .map(each -> Objects.requireNonNull(each.pulls()))
                     .toList();

@@ -136,7 +136,7 @@ public final class Pulls {
         return last == null || last < client.sender();
     }
 
-    /** Returns the lists of waiting requests: those without a selector, and one for each selector. */
+    /** Returns the lists of waiting requests: two for those without a selector, and one for each selector. */
     private List<WaitingPulls> waitingLists() {
         List<WaitingPulls> lists = new ArrayList<>(2);
         lists.add(waiting);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The waiting pull receives that have the same selector, or none, in the order of their arrival. Each
- * {@link SelectorGroup} has one such list, and {@link Pulls} has those without a selector.
+ * {@link SelectorGroup} has one such list, and {@link Pulls} has two for the requests without a selector.
  */
 final class WaitingPulls {
     private static final Comparator<PullRequest> BY_END = Comparator.comparingLong(PullRequest::untilMs)

@@ -40,7 +40,7 @@ public final class Disconnects {
         return count;
     }
 
-    /** Returns the nodes whose disconnect still counts, and is among those in this range of counts. */
+    /** Returns the nodes that disconnected between two readings of {@link #count}, unless that is too long ago. */
     List<Integer> between(long afterCount, long upToCount) {
         return byNode.values().stream()
                 .filter(each -> each.number > afterCount && each.number <= upToCount)

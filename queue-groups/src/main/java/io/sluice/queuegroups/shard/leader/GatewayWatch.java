@@ -134,7 +134,7 @@ final class GatewayWatch {
         return lost;
     }
 
-    /** Returns the nodes whose gateways have missed two keep-alives, each once per silence. Call it after a look. */
+    /** Returns the nodes that have missed two keep-alives, each once per silence. Call it after {@link #look}. */
     List<Integer> takeSilent(long nowMs) {
         List<Integer> silent = new ArrayList<>();
         byNode.int2ObjectEntrySet().forEach(each -> {

@@ -41,7 +41,7 @@ final class SilentNodes {
         pauseDisconnected();
     }
 
-    /** Resumes each node again when it is heard, since a resume skips the groups that are held for a move. */
+    /** A resume skips the groups that are held for a move. So after a hold, each node is resumed again when heard. */
     void groupsCame() {
         resumed.clear();
     }

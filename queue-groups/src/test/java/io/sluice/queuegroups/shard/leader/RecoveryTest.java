@@ -193,8 +193,7 @@ class RecoveryTest {
     }
 
     private void subscribeElsewhere() throws Exception {
-        Origin elsewhere = new Origin(5, 1, 0);
-        shard.sendFrom(elsewhere, subscribe(elsewhere, 7));
+        shard.sendFrom(ELSEWHERE, subscribe(ELSEWHERE, 7));
         shard.awaitIdle();
     }
 
@@ -265,8 +264,7 @@ class RecoveryTest {
 
     @Test
     void aNewLeaderGivesUpAGatewayOfItsStateThatNeverSpeaksToIt() throws Exception {
-        Origin elsewhere = new Origin(5, 1, 0);
-        shard.sendFrom(elsewhere, subscribe(elsewhere, 7));
+        shard.sendFrom(ELSEWHERE, subscribe(ELSEWHERE, 7));
         shard.awaitIdle();
         shard.leadAgain();
         assertThat(shard.event()).isInstanceOf(ShardEvent.ConsumerState.class);
