@@ -245,7 +245,17 @@ public enum FormatFeature {
     /** A command that gives an operator the token that it already has changes nothing. */
     REPEATED_OPERATOR_TOKENS(7),
     /** The leader pauses the waiting pull receives of a node that may be dead. */
-    SILENT_GATEWAYS(7);
+    SILENT_GATEWAYS(7),
+    /** Deleted tenants without messages are purged first, and a grace period that an operator chose is never cut. */
+    KEPT_GRACE(7),
+    /** An outbox gets the room of a full queue before later publishes do. */
+    OUTBOX_TURNS(7),
+    /** The leader evicts the state of idle producers when the heap is short. */
+    EVICTED_PRODUCERS(7),
+    /** The MQTT sessions that have been absent longest lose their messages first. */
+    ABSENT_SESSIONS_FIRST(7),
+    /** The backlogs of queues with priorities, and dead letters, are consolidated. */
+    CONSOLIDATED_LANES(7);
 
     private final int since;
 
