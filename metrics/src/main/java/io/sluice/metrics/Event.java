@@ -60,7 +60,9 @@ public record Event(Kind kind, String tenant, String subject, String text, long 
         /** A queue has a prepared message about which no owner is asked any more; counts the checks that found one. */
         PREPARED_PARKED,
         /** A subscription keeps messages beyond the retention of its stream; counts the checks that found it so. */
-        RETENTION_HELD;
+        RETENTION_HELD,
+        /** The background work of a queue waits for heap; counts the checks that found it so. */
+        WORK_PAUSED;
 
         /** As it appears in answers. */
         public String label() {

@@ -255,7 +255,9 @@ public enum FormatFeature {
     /** The MQTT sessions that have been absent longest lose their messages first. */
     ABSENT_SESSIONS_FIRST(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
-    CONSOLIDATED_LANES(7);
+    CONSOLIDATED_LANES(7),
+    /** The leader pauses the work with which a queue grows its tenant's heap. */
+    PAUSED_WORK(7);
 
     private final int since;
 

@@ -7206,6 +7206,7 @@ components:
         - consumer-hung
         - prepared-parked
         - retention-held
+        - work-paused
         - dead-letters-refused
         - forwarding-stalled
         - link-stalled

@@ -72,6 +72,7 @@ public enum CommandType {
     FAN_OUT(37),
     SCREEN(38, 3, 4),
     SORT_LANES(45, 3),
+    PAUSE_WORK(100, 7),
     FORWARD(42, 3, 4, 5),
     FORWARDED(43, 3, 5),
     FORGET_USAGE(46, 3),

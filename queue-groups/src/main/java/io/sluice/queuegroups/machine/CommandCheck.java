@@ -42,6 +42,7 @@ import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.MoveLinkCursorCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.OutageCommand;
+import io.sluice.queuegroups.api.command.PauseWorkCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -161,9 +162,7 @@ public final class CommandCheck {
             case CLAIM, CHANGE_PRESENCE, END_PRESENCE -> readForSessionState(type, in);
             case DECLARE -> DeclareCommand.read(in);
             case TICK, FAN_OUT -> checkEmpty(in);
-            case SORT_LANES -> SortLanesCommand.read(in);
-            case INDEX_PAGE -> checkPage(IndexPageCommand.read(in));
-            case RELOCATE -> checkRelocate(RelocateCommand.read(in));
+            case SORT_LANES, PAUSE_WORK, INDEX_PAGE, RELOCATE -> readForBacklog(type, in);
             case OUTAGE -> OutageCommand.read(in);
             case SUSPEND_GROUP -> SuspendGroupCommand.read(in);
             case EXPECT_LOCKOUT -> ExpectLockoutCommand.read(in);
@@ -178,6 +177,15 @@ public final class CommandCheck {
             case SCREEN -> SelectorScanCommand.read(in);
             case HOLD_GROUP, LEAVE_GROUP, IMPORT_STATE, IMPORT_MESSAGES, ADOPT_GROUP, FORGET_IMPORT ->
                 readMove(type, in);
+        };
+    }
+
+    private static Object readForBacklog(CommandType type, PayloadReader in) {
+        return switch (type) {
+            case SORT_LANES -> SortLanesCommand.read(in);
+            case PAUSE_WORK -> PauseWorkCommand.read(in);
+            case INDEX_PAGE -> checkPage(IndexPageCommand.read(in));
+            default -> checkRelocate(RelocateCommand.read(in));
         };
     }
 

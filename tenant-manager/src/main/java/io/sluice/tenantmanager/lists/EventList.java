@@ -36,6 +36,8 @@ public final class EventList {
             Event.Kind.FORWARDING_STALLED,
             Event.Kind.PREPARED_PARKED,
             Event.Kind.FORWARDING_STALLED,
+            Event.Kind.WORK_PAUSED,
+            Event.Kind.FORWARDING_STALLED,
             Event.Kind.RETENTION_HELD,
             Event.Kind.FORWARDING_STALLED,
             Event.Kind.LINK_GAP,

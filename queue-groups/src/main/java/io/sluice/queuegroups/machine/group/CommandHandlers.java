@@ -5,6 +5,7 @@ import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.HoldExpiryCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.api.command.PauseWorkCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
@@ -109,6 +110,7 @@ final class CommandHandlers {
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
             case FORWARDED -> applyForwarded(ForwardedCommand.read(command.payload()));
             case SORT_LANES -> queueCommands.sortLanes(command);
+            case PAUSE_WORK -> queueCommands.pauseWork(PauseWorkCommand.read(command.payload()));
             case INDEX_PAGE -> queueCommands.applyIndexPage(command, area, firstOrdinal);
             case RELOCATE -> queueCommands.relocate(command, firstOrdinal, sessionStates);
             default -> throw new MalformedCommandException(command.type() + " is not for a group");

@@ -16,6 +16,7 @@ import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.api.command.PauseWorkCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
@@ -375,6 +376,14 @@ final class QueueCommands {
                             firstOrdinal,
                             context.ledger().pages()));
             queues.scheduler().reschedule(queue);
+        }
+    }
+
+    void pauseWork(PauseWorkCommand command) {
+        WorkBacklog backlog = queues.backlog(command.queueId());
+        if (backlog != null) {
+            backlog.backgroundWork().setPaused(command.paused());
+            queues.scheduler().touch(command.queueId());
         }
     }
 

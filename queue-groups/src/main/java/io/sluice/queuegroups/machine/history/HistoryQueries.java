@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.history;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.machine.context.ShardContext;
 import io.sluice.queuegroups.machine.group.GroupMachine;
@@ -8,6 +9,8 @@ import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.QueueSearch;
 import io.sluice.queuegroups.machine.group.QueueWalk;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
+import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.store.Pageable;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,7 +21,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries with which the leader's {@code Consolidator} finds messages to consolidate, and builds their index pages.
+ * The queries with which the leader's {@code Consolidator} finds messages to consolidate, and builds their index pages,
+ * and with which its {@code GrowthGuard} finds the work that loads them again.
  * The <em>history</em> of a queue is its old stored messages. The queries change no replicated state, but may read
  * index pages from the log.
  */
@@ -65,6 +69,25 @@ public final class HistoryQueries {
         return history == null ? null : history.pageCommand(range);
     }
 
+    /** Returns the background work of a work queue, or null if the queue is missing or has another type. */
+    public @Nullable BackgroundWork backgroundWork(QueueId id) {
+        GroupMachine group = groups.find(id.groupId());
+        WorkBacklog backlog = group == null ? null : group.queues().backlog(id.queueId());
+        return backlog == null ? null : backlog.backgroundWork();
+    }
+
+    /** Returns whether the queue exists, and commands of the leader can change it now. */
+    public boolean mayChange(QueueId id) {
+        GroupMachine group = groups.find(id.groupId());
+        return group != null && group.queues().find(id.queueId()) != null && mayChange(group, id.queueId());
+    }
+
+    private static boolean mayChange(GroupMachine group, long queueId) {
+        return !group.deleted()
+                && !group.isStopped()
+                && !group.queues().softDeleted().isFrozen(queueId);
+    }
+
     /** Returns null if the group or the queue no longer exists, or if {@link #lists} does not include the list. */
     private @Nullable ListHistory find(MessageListId id, ConsolidationRule rule) {
         GroupMachine group = groups.find(id.groupId());
@@ -82,9 +105,7 @@ public final class HistoryQueries {
      */
     private Map<Long, Pageable> lists(GroupMachine group, Queue queue) {
         boolean mayChange = shard.has(FormatFeature.INDEX_PAGES)
-                && !group.deleted()
-                && !group.isStopped()
-                && !group.queues().softDeleted().isFrozen(queue.definition().queueId());
+                && mayChange(group, queue.definition().queueId());
         return mayChange ? queue.pageable() : Collections.emptyMap();
     }
 

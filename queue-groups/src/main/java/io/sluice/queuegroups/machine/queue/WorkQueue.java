@@ -2,7 +2,6 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
-import io.sluice.protocol.OverflowPolicy;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Peek;
@@ -20,6 +19,7 @@ import io.sluice.queuegroups.machine.queue.messages.RedriveTarget;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
 import io.sluice.queuegroups.machine.queue.work.ArchiveRestore;
 import io.sluice.queuegroups.machine.queue.work.AvailableMessages;
+import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import io.sluice.queuegroups.machine.queue.work.PositionPicker;
 import io.sluice.queuegroups.machine.queue.work.Redrive;
 import io.sluice.queuegroups.machine.queue.work.UndeliveredMessages;
@@ -75,14 +75,12 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     private final WorkQueueLimits limits;
     private final WorkQueueIntake intake;
     private final Redrive redrive;
+    private final BackgroundWork background;
 
     /**
      * The id for the next subscription, if the queue becomes a topic. It is above 1 if the queue was a topic before.
      */
     private long nextSubscriptionId = 1;
-
-    /** Whether ticks must remove more messages to bring the queue within its limits. */
-    private boolean shrinking;
 
     /**
      * Takes over the totals, the messages and the subscription of a topic. That subscription then reads from this
@@ -124,6 +122,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         this.limits = new WorkQueueLimits(totals, available, subscription);
         this.intake = new WorkQueueIntake(context, totals, undelivered, subscription, limits);
         this.redrive = new Redrive(context, totals, available, deadLetters);
+        this.background = new BackgroundWork(context, totals, undelivered, subscription, limits, redrive);
         totals.onDeadLetter((run, reason) -> deadLetters.addToExchangeOutbox(definition(), run, reason));
     }
 
@@ -163,22 +162,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         }
         subscription.applyDefinition(deadLetterQueueChanged);
         if (context.shard().has(FormatFeature.STEPWISE_SHRINKING)) {
-            shrink(new WorkBudget(RunDeque.CHUNK_RUNS));
-        }
-    }
-
-    /**
-     * Removes messages from a queue that is over its limits: expired ones first, then the oldest available ones. Sets
-     * {@link #shrinking} if the budget did not suffice. Does nothing if the overflow policy is to reject.
-     */
-    private void shrink(WorkBudget budget) {
-        shrinking = !limits.hasCapacity(0, 0) && definition().overflow() != OverflowPolicy.REJECT;
-        if (shrinking) {
-            subscription.expireWaiting(budget);
-            if (undelivered.nextSweepMs() <= context.nowMs()) {
-                undelivered.sweep(budget);
-            }
-            shrinking = limits.shrink(budget);
+            background.shrink(new WorkBudget(RunDeque.CHUNK_RUNS));
         }
     }
 
@@ -237,6 +221,11 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
     @Override
     public WorkQueueLimits limits() {
         return limits;
+    }
+
+    @Override
+    public BackgroundWork backgroundWork() {
+        return background;
     }
 
     /** Changes no state: expired messages still count, unless {@link #freeCapacityBeforeCheck} has removed them. */
@@ -340,7 +329,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         if (definition().dropsAfterDelivery()
                 && !limits.hasCapacity(0, 0)
                 && !subscription.dispatcher().isPending()) {
-            shrink(new WorkBudget(Dispatcher.MAX_STEPS));
+            background.shrink(new WorkBudget(Dispatcher.MAX_STEPS));
             subscription.dispatch(Dispatcher.MAX_STEPS);
         }
     }
@@ -369,26 +358,12 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
 
     @Override
     public void tick(WorkBudget budget) {
-        long nowMs = context.nowMs();
-        if (undelivered.nextSweepMs() <= nowMs) {
-            undelivered.sweep(budget);
-        }
-        subscription.sweep(budget);
-        while (undelivered.delayed().nextDueMs() <= nowMs && budget.take(1)) {
-            undelivered.promoteDue();
-        }
-        undelivered.sort(budget);
-        if (shrinking) {
-            shrink(budget);
-        }
-        redrive.tick(budget);
+        background.tick(budget);
     }
 
     @Override
     public long nextDueMs() {
-        return shrinking
-                ? context.nowMs()
-                : Math.min(redrive.nextDueMs(), Math.min(undelivered.nextDueMs(), subscription.nextDueMs()));
+        return background.nextDueMs();
     }
 
     @Override
@@ -492,7 +467,10 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         if (out.has(FormatFeature.FORM_CHANGES)) {
             out.varint(subscription.id());
             out.varint(nextSubscriptionId);
-            out.bool(shrinking);
+            out.bool(background.isShrinking());
+        }
+        if (out.has(FormatFeature.PAUSED_WORK)) {
+            out.bool(background.isPaused());
         }
         undelivered.write(out);
         subscription.write(out);
@@ -505,10 +483,11 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         long id = in.has(FormatFeature.FORM_CHANGES) ? in.varint() : Subscription.ONLY;
         long nextSubscriptionId = in.has(FormatFeature.FORM_CHANGES) ? in.varint() : 1;
         boolean shrinking = in.has(FormatFeature.STEPWISE_SHRINKING) && in.bool();
+        boolean paused = in.has(FormatFeature.PAUSED_WORK) && in.bool();
         WorkQueue queue =
                 new WorkQueue(context, totals, UndeliveredMessages.read(in, context, totals), deadLetters, id);
         queue.nextSubscriptionId = nextSubscriptionId;
-        queue.shrinking = shrinking;
+        queue.background.restore(shrinking, paused);
         queue.subscription.read(in);
         queue.redrive.read(in);
         return queue;

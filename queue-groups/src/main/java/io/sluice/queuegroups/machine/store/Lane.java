@@ -8,6 +8,9 @@ final class Lane {
     /** The priority of messages that specify none. */
     static final int MEDIUM_PRIORITY = 4;
 
+    /** The id of the lane of the highest priority that a queue can have. */
+    static final int LAST_PRIORITY_ID = 256;
+
     final int id;
     final RunDeque ready;
     /** When the lane was last served or else created, by the logical clock of {@link LaneScheduler#beginSlice}. */

@@ -69,6 +69,9 @@ public final class LaneSource implements ReadyRuns {
     /** Returns a run with its lane set. */
     private UnaryOperator<Run> sorter = UnaryOperator.identity();
 
+    /** Whether the fixed limit of the format versions before {@link FormatFeature#PAUSED_WORK} applies. */
+    private boolean hasSortingLimit = true;
+
     private long messages;
     private long bytes;
     private long overheadBytes;
@@ -196,7 +199,23 @@ public final class LaneSource implements ReadyRuns {
      * the heap, where lanes keep them; see {@link UnsortedRuns#hasReachedHeapLimit}.
      */
     public boolean isSortingAtHeapLimit() {
-        return unsorted.hasReachedHeapLimit(messages);
+        return hasSortingLimit && unsorted.hasReachedHeapLimit(messages);
+    }
+
+    /** Ends {@link #isSortingAtHeapLimit}, in a shard whose leader pauses the sorting at the tenant's heap limit. */
+    public void liftSortingLimit() {
+        hasSortingLimit = false;
+    }
+
+    /** Returns whether unsorted messages, or the messages of priorities, are consolidated. */
+    public boolean hasPagedRuns() {
+        return Stream.concat(unsorted.lists().stream(), priorityLanes().map(lane -> lane.ready))
+                .anyMatch(RunDeque::hasPagedRuns);
+    }
+
+    /** Returns the lanes of priorities, and lane 0, which has the messages from before and after the use of lanes. */
+    private Stream<Lane> priorityLanes() {
+        return lanes.values().stream().filter(lane -> lane.id >= 0 && lane.id <= Lane.LAST_PRIORITY_ID);
     }
 
     public List<RunDeque> unsortedLists() {
@@ -495,6 +514,9 @@ public final class LaneSource implements ReadyRuns {
             out.i64(minTtlFromMs);
             unsorted.write(out);
         }
+        if (out.has(FormatFeature.PAUSED_WORK)) {
+            out.bool(hasSortingLimit);
+        }
         out.varint(lanes.size());
         for (Lane lane : lanes.values()) {
             out.i32(lane.id);
@@ -514,6 +536,7 @@ public final class LaneSource implements ReadyRuns {
             source.minTtlFromMs = in.i64();
             source.unsorted.read(in, ledger.pages(), LaneSource::withSmallChunks);
         }
+        source.hasSortingLimit = !in.has(FormatFeature.PAUSED_WORK) || in.bool();
         for (int left = in.count(); left > 0; left--) {
             Lane lane =
                     source.addLane(new Lane(in.i32(), in.varint(), withSmallChunks(RunDeque.read(in, ledger.pages()))));

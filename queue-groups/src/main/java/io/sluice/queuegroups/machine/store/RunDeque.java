@@ -209,6 +209,10 @@ public final class RunDeque implements ReadyRuns, Pageable {
         moved.tail.forEach(this::add);
     }
 
+    public boolean hasPagedRuns() {
+        return sealed.stream().anyMatch(Chunk::isPaged);
+    }
+
     /** Returns the number of runs. Decodes no chunk. */
     public long runCount() {
         return sealed.stream().mapToLong(Chunk::runs).sum() + head.size() + tail.size();

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
 import io.sluice.queuegroups.shard.append.Pending;
+import io.sluice.queuegroups.shard.stats.ShardStats;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -51,6 +52,10 @@ final class HeapGuard {
 
     UnackedGrants grants() {
         return new UnackedGrants(account);
+    }
+
+    GrowthGuard growthGuard(ShardStats stats) {
+        return new GrowthGuard(account, stats);
     }
 
     /** The shard is a memory shard. */

@@ -3,6 +3,7 @@ package io.sluice.queuegroups.shard.leader;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.NodeIdentity;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class ShardLeader implements Proposer.Listener, Reconciliation.Leader {
     private static final int COUNT_PAUSE_MS = 20;
 
+    /** While ticks follow each other without a pause, the heap is checked after this many steps of their work. */
+    private static final int STEPS_BETWEEN_CHECKS = 16;
+
     private final Context context;
     private final ReplicatedLog log;
     private final ShardStateMachine machine;
@@ -54,6 +58,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private final FanOuts fanOuts;
     private final BacklogWalks walks;
     private final Reconciliation<List<GrantUnackedCommand>> grants;
+    private final Reconciliation<List<ShardCommand>> pauses;
+    private final ShardStats stats;
+    private final LongSupplier clockMs;
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
@@ -61,6 +68,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private boolean closing;
     private boolean counting;
     private long grantedAtCount = -1;
+    private int uncheckedSteps;
     private boolean limitsProposed;
     private long leadingSinceNs = System.nanoTime();
 
@@ -108,6 +116,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
                 parts.steadyMs(),
                 this::dueGrants,
                 due -> due.stream().map(GrantUnackedCommand::forShard).toList());
+        this.stats = parts.stats();
+        this.clockMs = clock;
+        this.pauses = new Reconciliation<>("paused work", this, parts.steadyMs(), this::duePauses, due -> due);
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
@@ -188,6 +199,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     public void lookAfterGateways() {
         recovery.tick();
         grantUnacked();
+        if (!stats.growing().isEmpty()) {
+            pauses.request();
+        }
         if (leads()) {
             walks.walkIfDue();
         }
@@ -208,6 +222,22 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     /** Counts the state first, so that the account knows what earlier grants have cost. */
     private Future<List<GrantUnackedCommand>> dueGrants() {
         return recovery.look().compose(counted -> ask(intake.heap().grants()::due));
+    }
+
+    private Future<List<ShardCommand>> duePauses() {
+        return recovery.look().compose(counted -> ask(intake.heap().growthGuard(stats)::due));
+    }
+
+    /** Work that fills its ticks can take megabytes between two periodic checks, so it is checked sooner. */
+    private void checkBusyWork(List<Pending> applied) {
+        boolean isStep = machine.nextDueMs() <= clockMs.getAsLong()
+                && applied.stream()
+                        .map(pending -> pending.command().type())
+                        .anyMatch(type -> type == CommandType.TICK || type == CommandType.SORT_LANES);
+        if (isStep && ++uncheckedSteps >= STEPS_BETWEEN_CHECKS) {
+            uncheckedSteps = 0;
+            pauses.request();
+        }
     }
 
     /** One count at a time, and a pause after it: it holds the machine. */
@@ -347,6 +377,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         countHeapIfDue();
         outbox.flush();
         if (leads()) {
+            checkBusyWork(commands);
             ticker.due(machine.nextDueMs());
             fanOuts.proposeIfDue();
         }

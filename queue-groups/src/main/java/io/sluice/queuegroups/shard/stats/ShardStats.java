@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;
+import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.store.SoftDeletedUsage;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
@@ -57,6 +58,7 @@ public final class ShardStats implements ChangeVisitor {
     private final ConcurrentHashMap<Long, SubscriptionLags.Topic> topics = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> compactable = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> withAborted = new ConcurrentHashMap<>();
+    private final Map<Long, Set<QueueId>> growing = new ConcurrentHashMap<>();
 
     /** By queue. */
     private final Long2ObjectOpenHashMap<QueueLevels> levels = new Long2ObjectOpenHashMap<>();
@@ -103,6 +105,16 @@ public final class ShardStats implements ChangeVisitor {
     /** The streams that keep aborted records, by tenant. Any thread. */
     public Map<Long, Set<QueueId>> withAborted() {
         return withAborted;
+    }
+
+    /** The queues whose background work grows the heap or is paused, by tenant. Any thread. */
+    public Map<Long, Set<QueueId>> growing() {
+        return growing;
+    }
+
+    /** Leaves the event that the work of a queue waits for heap. */
+    public void reportPaused(ShardMachine now, long tenantId, QueueId id, BackgroundWork.Kind work) {
+        node.stuck().reportPaused(tenantId, DroppedMessages.address(now, id.groupId(), id.queueId()), work.label());
     }
 
     public void leading() {
@@ -175,6 +187,7 @@ public final class ShardStats implements ChangeVisitor {
         walk.forget();
         compactable.clear();
         withAborted.clear();
+        growing.clear();
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, SoftDeletedUsage.NONE));
         keptQueues.clear();
@@ -242,6 +255,7 @@ public final class ShardStats implements ChangeVisitor {
         }
         noteSubscribers(tenantId, groupId, queueId);
         noteStream(tenantId, new QueueId(groupId, queueId));
+        noteGrowth(tenantId, new QueueId(groupId, queueId));
     }
 
     private void noteSubscribers(long tenantId, long groupId, long queueId) {
@@ -293,6 +307,11 @@ public final class ShardStats implements ChangeVisitor {
         Compaction compaction = machine().selectorScans().compaction(id.groupId(), id.queueId());
         list(compactable, tenantId, id, compaction != null && compaction.hasWork());
         list(withAborted, tenantId, id, machine().selectorScans().hasAborted(id.groupId(), id.queueId()));
+    }
+
+    private void noteGrowth(long tenantId, QueueId id) {
+        BackgroundWork work = machine().history().backgroundWork(id);
+        list(growing, tenantId, id, work != null && (work.isPaused() || work.growingWork() != null));
     }
 
     private static void list(Map<Long, Set<QueueId>> byTenant, long tenantId, QueueId id, boolean listed) {

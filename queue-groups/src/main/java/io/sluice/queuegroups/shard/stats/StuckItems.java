@@ -109,6 +109,13 @@ public final class StuckItems {
         events.happened(Event.Kind.RETENTION_HELD, tenants.name(item.tenantId()), queue + " " + subscription, text, 1);
     }
 
+    void reportPaused(long tenantId, String address, String work) {
+        String queue = Partitions.plain(address);
+        String text = "Queue " + queue + " has paused its " + work + ", since its tenant is near its heap limit."
+                + " The work continues when there is room: consume messages, or give the nodes more heap.";
+        events.happened(Event.Kind.WORK_PAUSED, tenants.name(tenantId), queue, text, 1);
+    }
+
     /** The shards that lead here and have been walked; at least 1. */
     int shardCount() {
         return Math.max(1, byShard.size());

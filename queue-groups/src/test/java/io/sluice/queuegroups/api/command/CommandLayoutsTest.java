@@ -338,6 +338,11 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(new GatewaySilentCommand(65_535, 1, true));
     }
 
+    @Test
+    void theCommandThatPausesWorkReadsWhatItWrites() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new PauseWorkCommand(1, true));
+    }
+
     static Stream<Payload> ofDeferredMessages() {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, MessageFormat.HAS_DEFERRAL));
         return Stream.of(
@@ -424,6 +429,7 @@ class CommandLayoutsTest {
                         ofLinks(),
                         ofModes(),
                         ofDeferredMessages(),
+                        Stream.<Payload>of(new PauseWorkCommand(1, true)),
                         Stream.<Payload>of(keepingASubscription(), new GatewaySilentCommand(1, 1, true)))
                 .flatMap(samples -> samples)
                 .forEach(payload -> tried.add(payload.type()));

@@ -71,6 +71,7 @@ final class CommandHeapTest {
                     OUTAGE,
                     SUSPEND_GROUP,
                     GRANT_UNACKED,
+                    PAUSE_WORK,
                     HOLD_GROUP -> "It changes a fixed number of fields of something that is charged already.";
             case DECIDE ->
                 "It replaces a message that a PUBLISH was charged for by one of a limited number of outcomes.";

@@ -84,6 +84,7 @@ final class LeaderHarness implements AutoCloseable {
 
     private final AtomicLong applyClockNs = new AtomicLong();
     final RecordingMeters meters = new RecordingMeters();
+    final HeapAccount account = HeapAccount.unlimited();
     final ShardStateMachine machine;
     private final ShardLeader leader;
 
@@ -100,7 +101,7 @@ final class LeaderHarness implements AutoCloseable {
             batches.add(m.body());
             failures.addAll(m.body().events());
         });
-        NodeStats stats = new NodeStats(meters, new Names(), HeapAccount.unlimited());
+        NodeStats stats = new NodeStats(meters, new Names(), account);
         FairQueue queue = new FairQueue(
                 16 << 10, tenant -> 1, new HeavyTenants(new Contention(() -> steadyMs.get() * 1_000_000)));
         ShardLeader.Parts parts = new ShardLeader.Parts(

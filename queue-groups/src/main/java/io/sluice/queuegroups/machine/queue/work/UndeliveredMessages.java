@@ -231,6 +231,9 @@ public final class UndeliveredMessages {
         QueueDefinition definition = totals.definition();
         converting |= before.ttl().formerMs() != ttl().formerMs();
         delayed.redefine(context.nowMs(), definition.delayMs());
+        if (lanes != null && context.shard().has(FormatFeature.PAUSED_WORK)) {
+            lanes.liftSortingLimit();
+        }
         String fairBy = definition.options().get(QueueOption.FAIR_BY);
         if (!fairBy.equals(before.options().get(QueueOption.FAIR_BY))) {
             endHeaderSorting();
@@ -307,9 +310,17 @@ public final class UndeliveredMessages {
         return converting ? context.nowMs() : ready().firstExpiryMs(ttl());
     }
 
-    public long nextDueMs() {
-        long dueMs = Math.min(delayed.nextDueMs(), headerSorting == null ? Run.NEVER : headerSorting.nextDueMs());
-        return lanes != null && lanes.canSort() ? context.nowMs() : Math.min(nextSweepMs(), dueMs);
+    /** Returns the earliest time at which {@link #sort(WorkBudget)} may have work. */
+    long nextSortMs() {
+        if (lanes != null && lanes.canSort()) {
+            return context.nowMs();
+        }
+        return headerSorting == null ? Run.NEVER : headerSorting.nextDueMs();
+    }
+
+    /** Returns whether ready messages are consolidated. */
+    boolean hasPagedRuns() {
+        return lanes == null ? list.hasPagedRuns() : lanes.hasPagedRuns();
     }
 
     public long nextPosition() {

@@ -16,6 +16,8 @@ import java.util.List;
 public interface WorkBacklog {
     WorkQueueLimits limits();
 
+    BackgroundWork backgroundWork();
+
     /**
      * Frees capacity for the messages of an atomic or routed publish, by removing expired messages. Before format
      * version 2, it removes none of those, and instead dead-letters the oldest messages if the overflow policy says so.

@@ -1,0 +1,113 @@
+package io.sluice.queuegroups.machine;
+
+import static io.sluice.queuegroups.machine.Harness.GROUP;
+import static io.sluice.queuegroups.machine.Harness.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.QueueOptions;
+import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.command.PauseWorkCommand;
+import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Work that would load a consolidated backlog into the heap stands still while the leader has paused it. */
+class PausedWorkTest {
+    private static final long QUEUE = 10;
+    private static final long OTHER = 11;
+    private static final int COUNT = 3_000;
+
+    private final Harness h = new Harness();
+
+    @BeforeEach
+    void publish() {
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        h.queueAsLeader(OTHER, QueueOptions.DEFAULT, 0);
+        define(Map.of());
+        int epoch = h.openProducer(1);
+        for (long id = 1; id <= COUNT; id++) {
+            h.nowMs++;
+            Messages.Spec message = new Messages.Spec(id, "k" + id % 7, 0, 0, 10);
+            h.applyUnverified(Harness.publish(1, epoch, id, false, QUEUE, List.of(message)));
+        }
+    }
+
+    private void define(Map<String, Object> options) {
+        h.queueAsLeader(QUEUE, QueueOptions.DEFAULT.with(options), OTHER);
+    }
+
+    private void consolidate() {
+        assertThat(TestConsolidator.of(h).run(512)).isPositive();
+    }
+
+    private void pause(boolean paused) {
+        h.apply(new PauseWorkCommand(QUEUE, paused).forGroup(TENANT, GROUP));
+    }
+
+    private BackgroundWork.Kind growingWork() {
+        return h.machine.history().backgroundWork(new QueueId(GROUP, QUEUE)).growingWork();
+    }
+
+    private void begin(BackgroundWork.Kind kind) {
+        switch (kind) {
+            case EXPIRY -> define(Map.of("ttlMs", 1L, "deadLetterExchange", "dead"));
+            case SORTING -> define(Map.of("fairBy", "key"));
+            case SHRINKING -> define(Map.of("maxMessages", 1L, "overflow", "dead-letter"));
+            case REDRIVE -> h.apply(new RedriveCommand(QUEUE, OTHER, COUNT, 0).forGroup(TENANT, GROUP));
+        }
+    }
+
+    private void tickWhileDue() {
+        for (int i = 0; i < 100 && h.machine.nextDueMs() <= h.nowMs; i++) {
+            h.tick(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void pausedWorkIsNotDueAndContinuesWhenItIsResumed(BackgroundWork.Kind kind) {
+        consolidate();
+        h.tick(10);
+        begin(kind);
+        assertThat(growingWork()).isEqualTo(kind);
+        pause(true);
+        long readyCount = h.stats(QUEUE).ready();
+
+        h.restart();
+        h.tick(5_000);
+        h.tick(5_000);
+        assertThat(h.machine.nextDueMs()).isGreaterThan(h.nowMs + 60_000);
+        assertThat(growingWork()).isEqualTo(kind);
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(readyCount);
+
+        pause(false);
+        tickWhileDue();
+        assertThat(growingWork()).isNull();
+    }
+
+    @Test
+    void aConsumerGetsAllMessagesWhileTheSortingIsPaused() {
+        consolidate();
+        begin(BackgroundWork.Kind.SORTING);
+        pause(true);
+        h.apply(h.subscribe(2, QUEUE, COUNT));
+        tickWhileDue();
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(COUNT);
+    }
+
+    @Test
+    void aRedriveOfMessagesThatAreInTheHeapAlreadyDoesNotPause() {
+        pause(true);
+        begin(BackgroundWork.Kind.REDRIVE);
+        assertThat(growingWork()).isNull();
+        tickWhileDue();
+        assertThat(h.stats(OTHER).ready()).isEqualTo(COUNT);
+    }
+}
