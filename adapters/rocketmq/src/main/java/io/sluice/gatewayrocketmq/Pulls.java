@@ -12,6 +12,7 @@ import io.sluice.gatewayrocketmq.wire.MessageCodec;
 import io.sluice.gatewayrocketmq.wire.Response;
 import io.sluice.gatewayrocketmq.wire.ResponseCode;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.Objects;
@@ -25,9 +26,6 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
 
     /** A pull whose filter has skipped all messages reads eight times as many, up to this number. */
     private static final int MAX_SCAN_COUNT = 4_096;
-
-    /** How often a pull looks whether its retry topic exists by now. */
-    private static final int RETRY_TOPIC_CHECK_MS = 1_000;
 
     /** A pull's own filter up to this size is charged, but needs no room in the heap account. */
     private static final int FREE_FILTER_BYTES = 4_096;
@@ -165,7 +163,9 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
             Place nothing = new Place(StreamReader.Status.OK, 1, 1, 1, StreamReader.NO_TIME, 0, 1);
             return Future.succeededFuture(response(ResponseCode.PULL_NOT_FOUND, nothing, pull.offset));
         }
-        return Future.<Void>future(due -> link.gateway.after(Math.min(waitMs, RETRY_TOPIC_CHECK_MS), due::complete))
+        return link.core
+                .streams()
+                .awaitCreation(new QueueAddress(topics.home, Topics.queueOf(pull.topic)), waitMs)
                 .compose(due -> read(pull, filter, pull.offset, pull.maxCount));
     }
 

@@ -5,22 +5,32 @@ import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.StreamRead.Cursor;
 import io.vertx.core.Future;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first half of a poll: waits until its streams have enough. No messages travel, so it holds no memory for them,
  * and nothing is wasted when another shard answers first.
  *
- * <p>It asks all shards in rounds. The first round hears each of them. Later ones wait at the shards, and end with the
- * first answer. <em>Confined to:</em> one event loop.
+ * <p>It waits in {@link StreamWaits}. It asks the shards itself only where a shared response is not enough: to hear
+ * each of several shards first, for a short wait, and to confirm that an offset is out of range. <em>Confined to:</em>
+ * one event loop.
  */
-final class PollWatch {
+final class PollWatch implements StreamWaits.Listener {
     /** How long a silent shard holds up the others. */
     private static final int GRACE_MS = 250;
+
+    /** A shorter poll could end before a shared wait has heard of a message that was confirmed before the poll. */
+    private static final int SHORT_WAIT_MS = 50;
+
+    /** After news that brought too little. Otherwise each publish would wake each such reader. */
+    private static final int LOOK_AGAIN_MS = 10;
+
+    /** How long an unavailable stream holds a poll back at least: the pause before a retry, and the retry. */
+    private static final int UNAVAILABLE_MS = 2 * ReadScope.RETRY_MS;
 
     private final ReadScope scope;
     private final List<PolledStream> streams;
@@ -30,6 +40,10 @@ final class PollWatch {
     private final Future<?> poll;
     /** Dropped at the end, since timers and waits at other shards must not keep the messages of the poll in memory. */
     private Runnable done;
+
+    private StreamWaits.@Nullable Waiter waiter;
+    /** Whether the streams have their first responses, except from silent shards. */
+    private boolean informed;
 
     private int round;
     private int openCount;
@@ -52,105 +66,156 @@ final class PollWatch {
         this.done = done;
     }
 
-    void ask() {
+    void begin() {
+        poll.onComplete(ended -> cancelWait());
+        Map<Integer, List<PolledStream>> byShard = locate();
+        if (byShard.size() == 1 && !isOver() && deadlineMs - scope.nowMs() >= SHORT_WAIT_MS) {
+            awaitNews();
+        } else {
+            look(byShard);
+        }
+    }
+
+    private void cancelWait() {
+        if (waiter != null) {
+            waiter.cancel();
+            waiter = null;
+        }
+    }
+
+    /** Returns the streams that the client may read, by shard. Also reports how long they are held back. */
+    private Map<Integer, List<PolledStream>> locate() {
         Map<Integer, List<PolledStream>> byShard = new LinkedHashMap<>();
-        long waitMs = Math.max(0, Math.min(deadlineMs - scope.nowMs(), StreamRead.MAX_WAIT_MS));
+        long heldMs = 0;
         for (PolledStream stream : streams) {
             if (stream.locate(scope)) {
                 byShard.computeIfAbsent(stream.queue().shard(), any -> new ArrayList<>())
                         .add(stream);
-            } else {
-                waitMs = 0;
+                heldMs = Math.max(heldMs, informed && stream.part.isUnavailable() ? UNAVAILABLE_MS : stream.pauseMs);
             }
-            waitMs = stream.hiddenMs() > 0 ? Math.min(waitMs, stream.hiddenMs()) : waitMs;
-            waitMs = round > 0 && stream.part.isUnavailable() ? Math.min(waitMs, ReadScope.RETRY_MS) : waitMs;
         }
-        reportHold(byShard.values());
-        if (round > 0 && readyBytes(streams) >= minBytes) {
-            waitMs = 0;
+        if (heldMs > 0) {
+            held.accept(heldMs);
         }
+        return byShard;
+    }
+
+    /** Asks each shard for the present state of its streams, without a wait. */
+    private void look(Map<Integer, List<PolledStream>> byShard) {
         int asked = round;
+        openCount = byShard.size();
         if (byShard.isEmpty()) {
-            scope.loop().timers().after(waitMs, () -> endRound(asked));
-            return;
-        }
-        openCount = round == 0 ? byShard.size() : 1;
-        int shardWaitMs = openCount > 1 ? 0 : (int) waitMs;
-        // If the missing bytes come, at least one shard gets this share of them.
-        long share = (Math.max(0, minBytes - readyBytes(streams)) + byShard.size() - 1) / byShard.size();
-        if (openCount > 1) {
-            scope.loop().timers().after(GRACE_MS, () -> endGrace(byShard.size()));
+            scope.loop().timers().after(0, () -> endLook(asked));
+        } else if (openCount > 1) {
+            scope.loop().timers().after(GRACE_MS, () -> endGrace(asked, byShard.size()));
         }
         byShard.forEach((shard, ofShard) -> {
             List<Cursor> cursors = ofShard.stream()
                     .map(each -> each.cursor(0, each.countedBytes()))
                     .toList();
             StreamRead look = new StreamRead(
-                    StreamRead.Kind.LOOK,
-                    scope.tenantId(),
-                    scope.origin(),
-                    scope.reader(),
-                    readyBytes(ofShard) + share,
-                    shardWaitMs,
-                    cursors);
+                    StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), scope.reader(), 0, 0, cursors);
             scope.ask(shard, look, parts -> answered(asked, ofShard, parts));
         });
     }
 
-    private void reportHold(Collection<List<PolledStream>> located) {
-        long heldMs = 0;
-        for (List<PolledStream> ofShard : located) {
-            for (PolledStream stream : ofShard) {
-                // A round with a stream that is away may wait twice: at the other shards, and before its retry.
-                heldMs = Math.max(
-                        heldMs, round > 0 && stream.part.isUnavailable() ? 2L * ReadScope.RETRY_MS : stream.pauseMs);
-            }
-        }
-        if (heldMs > 0) {
-            held.accept(heldMs);
-        }
-    }
-
     /** If no shard has answered, this node is the slow one. */
-    private void endGrace(int shardCount) {
-        if (openCount < shardCount) {
-            endRound(0);
+    private void endGrace(int asked, int shardCount) {
+        if (asked != round || openCount < shardCount) {
+            endLook(asked);
         } else {
-            scope.loop().timers().after(GRACE_MS, () -> endGrace(shardCount));
+            scope.loop().timers().after(GRACE_MS, () -> endGrace(asked, shardCount));
         }
     }
 
     private void answered(int asked, List<PolledStream> ofShard, List<Part> parts) {
-        if (round < 0) {
+        if (asked != round) {
             return;
         }
         for (int i = 0; i < parts.size(); i++) {
             ofShard.get(i).part = parts.get(i);
         }
-        if (asked != round || --openCount > 0) {
+        if (--openCount > 0) {
             return;
         }
         if (parts.stream().allMatch(Part::isUnavailable) && readyBytes(streams) < Math.max(1, minBytes)) {
-            scope.loop().timers().after(ReadScope.RETRY_MS, () -> endRound(asked));
+            scope.loop().timers().after(ReadScope.RETRY_MS, () -> endLook(asked));
         } else {
-            endRound(asked);
+            endLook(asked);
         }
     }
 
-    private void endRound(int asked) {
-        if (asked != round || poll.isComplete()) {
-            return;
+    private void endLook(int asked) {
+        if (asked == round && !poll.isComplete()) {
+            round++;
+            informed = true;
+            proceed();
         }
-        if (readyBytes(streams) >= minBytes
-                || scope.nowMs() >= deadlineMs
-                || streams.stream().anyMatch(PolledStream::isUrgent)) {
-            round = -1;
+    }
+
+    private void proceed() {
+        if (!isOver()) {
+            locate();
+        }
+        if (isOver()) {
             done.run();
             done = () -> {};
         } else {
-            round++;
-            ask();
+            awaitNews();
         }
+    }
+
+    private boolean isOver() {
+        return readyBytes(streams) >= minBytes
+                || scope.nowMs() >= deadlineMs
+                || streams.stream().anyMatch(PolledStream::isUrgent);
+    }
+
+    private void awaitNews() {
+        if (!poll.isComplete()) {
+            List<StreamWatch.Key> keys =
+                    streams.stream().map(stream -> stream.watchKey(scope)).toList();
+            waiter = scope.waits().await(scope, keys, dueMs(), this);
+        }
+    }
+
+    /** Returns the deadline, or the earlier time at which a rule may release messages. Rules can change meanwhile. */
+    private long dueMs() {
+        long dueMs = deadlineMs;
+        for (PolledStream stream : streams) {
+            if (stream.hiddenMs() > 0 && stream.hasMessages()) {
+                dueMs = Math.min(dueMs, scope.nowMs() + Math.min(stream.hiddenMs(), StreamRead.MAX_WAIT_MS));
+            }
+        }
+        return dueMs;
+    }
+
+    @Override
+    public void woken(StreamWaits.Waiter woken) {
+        waiter = null;
+        boolean certain = true;
+        for (int i = 0; i < streams.size(); i++) {
+            PolledStream stream = streams.get(i);
+            Part news = woken.part(i, informed);
+            certain &= news == null ? informed : stream.addNews(news);
+            if (stream.pauseMs > 0) {
+                stream.checkRules(scope);
+            }
+        }
+        informed |= certain;
+        if (!certain) {
+            look(locate());
+        } else if (isOver()) {
+            proceed();
+        } else {
+            long dueMs = Math.min(dueMs(), scope.nowMs() + LOOK_AGAIN_MS);
+            waiter = scope.waits().await(scope, List.of(), dueMs, paused -> proceed());
+        }
+    }
+
+    @Override
+    public void unavailable() {
+        held.accept(UNAVAILABLE_MS);
     }
 
     static long readyBytes(List<PolledStream> some) {

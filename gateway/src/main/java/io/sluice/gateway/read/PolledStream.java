@@ -91,6 +91,38 @@ final class PolledStream {
                 uncommitted);
     }
 
+    /** Returns where it waits for news: after the messages that it knows of. */
+    StreamWatch.Key watchKey(ReadScope scope) {
+        return new StreamWatch.Key(
+                scope.tenantId(), scope.shared(), from.stream(), queue(), watchedOffset(), uncommitted);
+    }
+
+    private long watchedOffset() {
+        return !hasMessages() ? from.offset() : uncommitted ? part.endOffset() : part.stableOffset();
+    }
+
+    /**
+     * Adds the response for its {@link #watchKey}. Returns false, and changes nothing, if that offset is out of range:
+     * a shared response may be older than the poll, and so proves nothing.
+     */
+    boolean addNews(Part news) {
+        if (!news.isUnavailable() && !(news.contains(watchedOffset()) && news.contains(from.offset()))) {
+            return false;
+        }
+        if (news.isUnavailable() || !hasMessages()) {
+            part = news;
+        } else {
+            Unread known = part.unread();
+            Unread all = new Unread(
+                    known.count() + news.unread().count(),
+                    known.bytes() + news.unread().bytes(),
+                    known.firstBytes());
+            part = Part.at(news.firstOffset(), news.endOffset(), part.offset(), all)
+                    .stableUpTo(news.stableOffset());
+        }
+        return true;
+    }
+
     /** The stream as the next poll will probably find it, after that was delivered of it. */
     PolledStream after(@Nullable ReadPortion served) {
         if (served == null || served.count == 0) {

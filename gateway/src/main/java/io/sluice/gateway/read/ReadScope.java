@@ -41,6 +41,7 @@ public record ReadScope(
         ShardRouter router,
         Directory directory,
         ReadUsage usage,
+        StreamWaits waits,
         long origin,
         long reader,
         Principal principal,

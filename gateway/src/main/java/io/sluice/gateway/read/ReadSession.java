@@ -4,6 +4,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.StreamReader;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.QueueAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
@@ -20,7 +21,6 @@ public final class ReadSession implements StreamReader {
     /** For each concurrent poll, beside its stream. */
     private static final int POLL_HEAP_BYTES = 1_200;
 
-    private final Supplier<ReadScope> scopes;
     private final ReadScope scope;
     private final StreamRotation rotation;
     private final ReadAhead ahead;
@@ -29,10 +29,8 @@ public final class ReadSession implements StreamReader {
     private LongConsumer held = ms -> {};
     private boolean ended;
 
-    /** @param scopes returns a scope with a new reader at each call */
-    public ReadSession(Supplier<ReadScope> scopes) {
-        this.scopes = scopes;
-        this.scope = scopes.get();
+    public ReadSession(ReadScope scope) {
+        this.scope = scope;
         this.rotation = new StreamRotation(scope, scope.heap());
         this.ahead = new ReadAhead(scope, rotation);
     }
@@ -46,27 +44,33 @@ public final class ReadSession implements StreamReader {
         return polled;
     }
 
-    /** Each call is a reader of its own, since a shard lets only one request of a reader wait. */
     @Override
     public Future<Polled> pollConcurrently(From stream, int waitMs, Supplier<Sink> sinks) {
-        ReadScope own = scopes.get();
-        HeapCharge heap = own.heap().part(POLL_HEAP_BYTES);
-        StreamRotation turns = new StreamRotation(own, heap);
-        StreamPoll.Demand demand = new StreamPoll.Demand(1, stream.maxBytes(), own.nowMs() + waitMs, sinks, held);
-        StreamPoll poll = new StreamPoll(own, turns, new ReadAhead(own, turns), List.of(stream), demand);
+        HeapCharge heap = scope.heap().part(POLL_HEAP_BYTES);
+        StreamRotation turns = new StreamRotation(scope, heap);
+        StreamPoll.Demand demand = new StreamPoll.Demand(1, stream.maxBytes(), scope.nowMs() + waitMs, sinks, held);
+        StreamPoll poll = new StreamPoll(scope, turns, new ReadAhead(scope, turns), List.of(stream), demand);
         Future<Polled> polled = track(poll.result, 1).onComplete(done -> heap.close());
         poll.begin();
         return polled;
     }
 
     @Override
+    public Future<Void> awaitCreation(QueueAddress stream, int waitMs) {
+        Promise<Void> result = Promise.promise();
+        StreamWatch.Key key = new StreamWatch.Key(scope.tenantId(), scope.shared(), stream, null, 0, false);
+        StreamWaits.Waiter waiter =
+                scope.waits().await(scope, List.of(key), scope.nowMs() + waitMs, woken -> result.tryComplete());
+        return track(result, 1).onComplete(done -> waiter.cancel());
+    }
+
+    @Override
     public Future<Place> look(From stream) {
-        ReadScope own = scopes.get();
         PolledStream polled = new PolledStream(stream);
         Promise<Place> result = Promise.promise();
         Future<Place> place = track(result, 1);
         Runnable done = () -> result.tryComplete(polled.place());
-        new PollWatch(own, List.of(polled), new PollWatch.Goal(1, own.nowMs(), held), place, done).ask();
+        new PollWatch(scope, List.of(polled), new PollWatch.Goal(1, scope.nowMs(), held), place, done).begin();
         return place;
     }
 
@@ -113,6 +117,11 @@ public final class ReadSession implements StreamReader {
 
             @Override
             public Future<Polled> pollConcurrently(From stream, int waitMs, Supplier<Sink> sinks) {
+                return Future.failedFuture(noSession());
+            }
+
+            @Override
+            public Future<Void> awaitCreation(QueueAddress stream, int waitMs) {
                 return Future.failedFuture(noSession());
             }
 

@@ -75,7 +75,7 @@ final class StreamPoll implements PageRead.Listener {
 
     private void watch() {
         PollWatch.Goal goal = new PollWatch.Goal(demand.minBytes, demand.deadlineMs, demand.held);
-        new PollWatch(scope, streams, goal, result.future(), this::watched).ask();
+        new PollWatch(scope, streams, goal, result.future(), this::watched).begin();
     }
 
     private void watched() {

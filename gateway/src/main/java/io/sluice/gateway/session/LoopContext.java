@@ -12,6 +12,7 @@ import io.sluice.gateway.link.ThrottledInput;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.read.ReadUsage;
+import io.sluice.gateway.read.StreamWaits;
 import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.session.pull.PulledSubscriptions;
 import io.sluice.gateway.session.scope.Receipts;
@@ -72,6 +73,7 @@ public final class LoopContext implements SessionLoop {
     final TenantSessions tenants;
 
     private final ReadUsage readUsage;
+    private final StreamWaits streamWaits;
     private final NodeServices node;
     private final ShardLink shards;
     private final PullReceives pulls;
@@ -110,6 +112,7 @@ public final class LoopContext implements SessionLoop {
         this.backlog = turnBacklog;
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.readUsage = new ReadUsage(node.router(), timers);
+        this.streamWaits = new StreamWaits(timers, node.admission().heap());
         this.pulls = new PullReceives(shards, turn);
         this.receipts = new ReceiptSettles(shards, turn);
         this.tenants = new TenantSessions(node.admission(), node.meters(), timers, this::weight, heavyTenants);
@@ -371,6 +374,11 @@ public final class LoopContext implements SessionLoop {
     @Override
     public ReadUsage readUsage() {
         return readUsage;
+    }
+
+    @Override
+    public StreamWaits streamWaits() {
+        return streamWaits;
     }
 
     @Override

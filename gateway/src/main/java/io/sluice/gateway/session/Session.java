@@ -138,7 +138,7 @@ final class Session implements Operations {
 
     ReadSession streams() {
         if (reads == null) {
-            reads = new ReadSession(scope::forReads);
+            reads = new ReadSession(scope.forReads());
         }
         return reads;
     }

@@ -63,8 +63,13 @@ final class GroupReceives {
         return open.isEmpty();
     }
 
+    boolean isQueueIdle(QueueReceives.Source source) {
+        QueueReceives queue = queues.get(source);
+        return queue != null && queue.isIdle();
+    }
+
     void start(PullReceive request) {
-        queues.computeIfAbsent(request.source(), id -> new QueueReceives(shards.timers()))
+        queues.computeIfAbsent(request.source(), source -> new QueueReceives(shards.timers(), all.takeIdle(source)))
                 .start(request);
     }
 
@@ -74,6 +79,9 @@ final class GroupReceives {
             gathered.remove(request);
             queues.computeIfPresent(request.source(), (id, queue) -> {
                 queue.finished(request, served);
+                if (queue.isEmpty() && queue.isIdle()) {
+                    all.rememberIdle(id);
+                }
                 return queue.isEmpty() ? null : queue;
             });
             backoff.succeeded();

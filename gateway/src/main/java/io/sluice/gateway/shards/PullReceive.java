@@ -93,7 +93,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     }
 
     QueueReceives.Source source() {
-        return new QueueReceives.Source(wish.queueId(), wish.subscription());
+        return new QueueReceives.Source(group.route().groupId, wish.queueId(), wish.subscription());
     }
 
     long order() {

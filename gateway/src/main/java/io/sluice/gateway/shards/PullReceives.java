@@ -3,6 +3,8 @@ package io.sluice.gateway.shards;
 import io.sluice.gateway.spi.Turn;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The pull receives of one event loop. <em>Confined to:</em> the event loop. */
@@ -10,10 +12,15 @@ public final class PullReceives {
     /** Of one tenant; those whose client has gone count until the shard knows. */
     public static final int MAX_OF_TENANT = 20_000;
 
+    /** Within this time after an empty response, a client that polls continuously has asked again. */
+    private static final int REMEMBER_IDLE_MS = 1_000;
+
     private final ShardLink shards;
     private final Turn turn;
     private final Long2ObjectOpenHashMap<GroupReceives> groups = new Long2ObjectOpenHashMap<>();
     private final Long2IntOpenHashMap counts = new Long2IntOpenHashMap();
+    /** Idle queues whose last request has just ended. Clients that began together also end and ask again together. */
+    private final Set<QueueReceives.Source> recentlyIdle = new HashSet<>();
 
     public PullReceives(ShardLink shards, Turn turn) {
         this.shards = shards;
@@ -39,6 +46,24 @@ public final class PullReceives {
         if (group.isIdle()) {
             groups.remove(group.route().groupId);
         }
+    }
+
+    void rememberIdle(QueueReceives.Source source) {
+        recentlyIdle.add(source);
+        shards.timers().after(REMEMBER_IDLE_MS, () -> recentlyIdle.remove(source));
+    }
+
+    /** Returns whether the queue was idle a moment ago, and forgets that. */
+    boolean takeIdle(QueueReceives.Source source) {
+        return recentlyIdle.remove(source);
+    }
+
+    /** Returns whether this is a long poll of a queue in which earlier ones have found nothing for a while. */
+    public boolean isIdleLongPoll(long groupId, PullReceive.ReceiveRequest wish) {
+        QueueReceives.Source source = new QueueReceives.Source(groupId, wish.queueId(), wish.subscription());
+        GroupReceives group = groups.get(groupId);
+        return QueueReceives.mayPark(wish.waitMs() * 1_000_000L)
+                && (recentlyIdle.contains(source) || group != null && group.isQueueIdle(source));
     }
 
     /** How many have no answer yet. */

@@ -29,11 +29,20 @@ final class QueueReceives {
     private long dueNs = Long.MAX_VALUE;
 
     /** Each subscription of a topic counts as a queue: one may have messages while another is idle. */
-    record Source(long queueId, SubscriptionSpec subscription) {}
+    record Source(long groupId, long queueId, SubscriptionSpec subscription) {}
 
-    QueueReceives(Timers timers) {
+    /** @param idle whether the queue was idle when its last request ended a moment ago */
+    QueueReceives(Timers timers, boolean idle) {
         this.timers = timers;
-        this.activeNs = timers.nowNs();
+        this.activeNs = timers.nowNs() - (idle ? IDLE_NS : 0);
+    }
+
+    boolean isIdle() {
+        return timers.nowNs() - activeNs >= IDLE_NS;
+    }
+
+    static boolean mayPark(long waitNs) {
+        return waitNs > IDLE_NS;
     }
 
     boolean isEmpty() {
@@ -41,8 +50,7 @@ final class QueueReceives {
     }
 
     void start(PullReceive request) {
-        long nowNs = timers.nowNs();
-        if (sent.size() < SENT_WHILE_IDLE || nowNs - activeNs < IDLE_NS || request.untilNs() - nowNs <= IDLE_NS) {
+        if (sent.size() < SENT_WHILE_IDLE || !isIdle() || !mayPark(request.untilNs() - timers.nowNs())) {
             send(request);
         } else {
             request.park();

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads streams by offset, for a protocol whose clients keep their own places. It needs no subscription, and applies
- * the tenant's rates, turns and memory. Offsets begin at 1. Futures fail only if the session ends.
+ * the tenant's rates, turns and memory. Offsets begin at 1. Futures fail only if the session ends. Calls that wait
+ * for the same stream share one request to its shard, so a protocol needs no polling of its own.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -37,6 +38,12 @@ public interface StreamReader {
      * reads ahead.
      */
     Future<Polled> pollConcurrently(From stream, int waitMs, Supplier<Sink> sinks);
+
+    /**
+     * Waits for a stream that does not exist yet. Completes within about a second of its creation, or after {@code
+     * waitMs}. Any number of these calls may be open.
+     */
+    Future<Void> awaitCreation(QueueAddress stream, int waitMs);
 
     /** Tells where a poll would begin, but reads and counts no message. Needs the permission {@code consume}. */
     Future<Place> look(From stream);

@@ -48,7 +48,41 @@ class FetchCallTest {
         rig.produce(1, 1, 4_500);
         FetchResponseData response = rig.answer();
         assertThat(List.of(offsets(response, 0), offsets(response, 1))).containsOnly(List.of(0L));
+        // The shared wait at the other shard stays open for the next fetch.
+        rig.node.time.pass(StreamRead.MAX_WAIT_MS);
         assertThat(rig.node.reads.chargedBytes).isZero();
+    }
+
+    @Test
+    void consumersThatShareAWaitKeepTheirOwnMinimumAndTimeout() {
+        FetchRig rig = new FetchRig(Map.of());
+        KafkaRig.Client patient = rig.kafka.logIn();
+        KafkaRig.Client brief = rig.kafka.logIn();
+        patient.send(rig.from(0).setMinBytes(10_000).setMaxWaitMs(60_000));
+        rig.consumer.send(rig.from(0).setMaxWaitMs(60_000));
+        brief.send(rig.from(0).setMaxWaitMs(100));
+        rig.node.time.pass(100);
+        assertThat(first(brief.answer(FetchResponseData.class)).errorCode()).isZero();
+        rig.produce(0, 1, 4_000);
+        assertThat(offsets(rig.answer(), 0)).containsExactly(0L);
+        rig.node.time.pass(50);
+        rig.produce(0, 1, 4_000);
+        rig.node.time.pass(3_000);
+        assertThat(patient.hasAnswer()).isFalse();
+        rig.produce(0, 1, 4_000);
+        assertThat(offsets(patient.answer(FetchResponseData.class), 0)).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void aNewFetchDoesNotWaitBehindARequestToALostLeader() {
+        FetchRig rig = new FetchRig(Map.of());
+        rig.produce(0, 1, 10);
+        rig.node.reads.silentShards.add(0);
+        rig.kafka.logIn().send(rig.from(0));
+        rig.node.time.pass(600);
+        rig.node.reads.silentShards.clear();
+        rig.consumer.send(rig.from(0));
+        assertThat(offsets(rig.answer(), 0)).containsExactly(0L);
     }
 
     @Test

@@ -7,9 +7,11 @@ import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.Reservations;
 import io.sluice.gatewaykafka.KafkaRig;
+import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.UsagePage;
 import io.sluice.tenantmanager.api.Limits;
 import io.sluice.tenantmanager.api.ScopedLimit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,25 @@ class FetchCostsTest {
                     .isEmpty());
         }
         assertThat(costs.get()).isEqualTo(before);
+        // The shared waits stay open for the next fetches.
+        rig.node.time.pass(StreamRead.MAX_WAIT_MS);
         assertThat(rig.node.reads.chargedBytes).isZero();
+    }
+
+    @Test
+    void idleConsumersOfATopicShareOneRequestASecond() {
+        FetchRig rig = new FetchRig(Map.of("partitions", 8L));
+        List<KafkaRig.Client> consumers =
+                IntStream.range(0, 20).mapToObj(i -> rig.kafka.logIn()).toList();
+        List<StreamRead> reads = new ArrayList<>();
+        rig.node.reads.beforeEach = reads::add;
+        for (int round = 0; round < 6; round++) {
+            consumers.forEach(each -> each.send(rig.from(new long[8])));
+            rig.node.time.pass(500);
+            consumers.forEach(each ->
+                    assertThat(offsets(each.answer(FetchResponseData.class), 7)).isEmpty());
+        }
+        assertThat(reads).hasSizeLessThan(10);
     }
 
     @Test

@@ -75,15 +75,20 @@ final class MergedReceive implements PartitionPull.Listener, PulledPartitions.Us
     }
 
     /**
-     * Sends the first probe. The caller delays this call while a rate limit or a rule pauses deliveries, and the client
-     * then waits as it would at an empty queue.
+     * Sends the first request. The caller delays this call while a rate limit or a rule pauses deliveries, and the
+     * client then waits as it would at an empty queue.
      */
     void start() {
         if (step == Step.NOT_STARTED) {
             step = Step.ROTATION;
             firstPartition = shared.advanceRotation();
-            timers.after(PROBE_MS, this::requestFromAll);
-            probe(firstPartition);
+            if (shared.isIdleFor(request)) {
+                // A probe is always logged, whereas a long poll of an idle queue can wait in the gateway.
+                requestFromAll();
+            } else {
+                timers.after(PROBE_MS, this::requestFromAll);
+                probe(firstPartition);
+            }
         }
     }
 

@@ -144,6 +144,13 @@ final class PulledPartitions implements PartitionPull.Listener {
         return ready.get(partition) && cannotMissMessages() && !isUnavailable(partition);
     }
 
+    /** Returns whether the receive is a long poll that would almost certainly find all partitions empty. */
+    boolean isIdleFor(PullReceive.ReceiveRequest receive) {
+        return queue.partitions().stream()
+                .allMatch(part ->
+                        loop.pulls().isIdleLongPoll(part.groupId(), receive.at(part.queueId(), receive.waitMs())));
+    }
+
     private boolean cannotMissMessages() {
         return starts.toleratesDelay() || ready.cardinality() == queue.size();
     }

@@ -2,6 +2,7 @@ package io.sluice.gateway.session.scope;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.read.ReadUsage;
+import io.sluice.gateway.read.StreamWaits;
 import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.ReceiptSettles;
@@ -28,6 +29,8 @@ public interface SessionLoop extends LoopServices {
     ReceiptSettles receipts();
 
     ReadUsage readUsage();
+
+    StreamWaits streamWaits();
 
     GatewaySettings settings();
 

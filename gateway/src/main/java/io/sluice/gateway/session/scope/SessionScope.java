@@ -212,13 +212,14 @@ public final class SessionScope {
         connection.broken(message);
     }
 
-    /** Creates the scope in which the session reads streams. Each call draws a new random number for it. */
+    /** Creates the scope in which the session reads streams. */
     public ReadScope forReads() {
         return new ReadScope(
                 loop,
                 loop.node().router(),
                 loop.directory(),
                 loop.readUsage(),
+                loop.streamWaits(),
                 shards.origin().pack(),
                 loop.node().tokens().randomNumber(),
                 principal,
