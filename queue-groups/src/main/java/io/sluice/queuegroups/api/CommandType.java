@@ -64,7 +64,7 @@ public enum CommandType {
     TRANSACT(80, 5, 6),
     /** This and the following types are proposed by a shard's leader. */
     TICK(32),
-    RELOCATE(33, 1, 3, 6),
+    RELOCATE(33, 1, 3, 6, 7),
     INDEX_PAGE(83, 6),
     RAISE_VERSION(34),
     STATE_HASH(35),
@@ -208,7 +208,8 @@ public enum CommandType {
 
     private static int relocateFlags(int layout) {
         return (FormatFeature.SHARED_RELOCATION.isIn(layout) ? 0b1 : 0)
-                | (FormatFeature.INDEX_PAGES.isIn(layout) ? 0b10 : 0);
+                | (FormatFeature.INDEX_PAGES.isIn(layout) ? 0b10 : 0)
+                | (FormatFeature.CONSOLIDATED_LANES.isIn(layout) ? 0b100 : 0);
     }
 
     private static int unsubscribeFlags(int layout) {

@@ -56,8 +56,8 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
          */
         OWN_TTL,
         /**
-         * The runs in index pages of the query's queues that lie between the runs of another filter. It needs format
-         * version 6.
+         * The runs in index pages of the query's queues that lie between the runs of another filter or lane. It needs
+         * format version 6.
          */
         INTERLEAVED
     }

@@ -7,20 +7,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.StartPosition;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TickCommand;
+import io.sluice.queuegroups.machine.context.MachineLimits;
+import io.sluice.queuegroups.machine.context.ShardContext;
+import io.sluice.queuegroups.machine.group.GroupCodec;
+import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.history.ConsolidationRule;
+import io.sluice.queuegroups.machine.move.DetachedGroup;
+import io.sluice.queuegroups.machine.move.GroupCapture;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.store.Chunk;
+import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.machine.store.UnreadablePageException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -132,6 +146,106 @@ class PagedHistoryTest {
             h.applyUnverified(new TickCommand().forShard());
         }
         assertThat(h.machine.ledgers().liveBytes(0, Long.MAX_VALUE)).isZero();
+    }
+
+    @Test
+    void prioritiesAreConsolidatedAndKeepTheirOrder() {
+        define(FormatVersion.NEWEST, "work", Map.of("priority", true, "priorityRule", "strict"));
+        int count = 48 * MIN_RUNS;
+        for (int i = 0; i < count; i++) {
+            h.nowMs++;
+            Messages.Spec message = new Messages.Spec(sequence, "", 0, 0, 10, "", i % 3);
+            h.applyUnverified(Harness.publish(1, epoch, sequence++, false, QUEUE, List.of(message)));
+        }
+        consolidate();
+        assertThat(heapBytes()).isLessThan(count);
+
+        h.restart();
+        List<Long> ids = new ArrayList<>();
+        h.listener = effect -> ids.addAll(effect instanceof Effect.Deliver it ? h.ids(it) : List.of());
+        h.apply(h.subscribe(2, QUEUE, 9_000));
+        while (h.machine.nextDueMs() <= h.nowMs) {
+            h.applyUnverified(new TickCommand().forShard());
+        }
+        Stream<Long> highestFirst =
+                Stream.of(3L, 2L).flatMap(first -> Stream.iterate(first, id -> id <= count, id -> id + 3));
+        assertThat(ids).isEqualTo(highestFirst.limit(9_000).toList());
+    }
+
+    /** Fills the queue with dead letters, each with an origin of its own. */
+    private void deadLetter(int count) {
+        h.queueAsLeader(OTHER, QueueOptions.DEFAULT.with(Map.of("maxMessages", 1L, "overflow", "dead-letter")), QUEUE);
+        for (int i = 0; i <= count; i++) {
+            h.nowMs++;
+            h.applyUnverified(single(OTHER, "k" + i));
+        }
+    }
+
+    private static List<DeadLetterOrigin> origins(Queue queue) {
+        List<DeadLetterOrigin> origins = new ArrayList<>();
+        queue.forEachRun(chunk -> true, run -> origins.add(run.origin()));
+        return origins;
+    }
+
+    @Test
+    void deadLettersAreConsolidatedWithTheirOriginsAndCanBeRedriven() {
+        define(6, "work", Map.of());
+        int count = 16 * MIN_RUNS;
+        deadLetter(count);
+        List<DeadLetterOrigin> before = origins(queue());
+        assertThat(consolidate()).isZero();
+
+        h.apply(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        consolidate();
+        h.restart();
+        assertThat(heapBytes()).isLessThan(count);
+        assertThat(origins(queue())).hasSize(count).isEqualTo(before);
+
+        h.queueAsLeader(OTHER, QueueOptions.DEFAULT, QUEUE);
+        h.apply(new RedriveCommand(QUEUE, 0, count, 0).forGroup(Harness.TENANT, GROUP));
+        while (h.machine.nextDueMs() <= h.nowMs) {
+            h.tick(1);
+        }
+        assertThat(h.stats(OTHER).ready()).isEqualTo(count + 1);
+    }
+
+    @Test
+    void eachImportGivesConsolidatedDeadLettersTheNewIdOfTheirSource() {
+        define(FormatVersion.NEWEST, "work", Map.of());
+        deadLetter(2 * MIN_RUNS);
+        assertThat(consolidate()).isPositive();
+        GroupCapture capture = h.machine.moves().capture(GROUP);
+        while (capture.step()) {
+            // Until it is complete.
+        }
+        ByteBuffer image = capture.image().slice(0, Integer.MAX_VALUE);
+        image = imported(image, 170, Map.of(GROUP, 170L, QUEUE, 171L, OTHER, 172L));
+        image = imported(image, 70, Map.of(170L, 70L, 171L, 71L, 172L, 72L));
+
+        StateReader in = new StateReader(image);
+        in.version(FormatVersion.NEWEST);
+        ShardContext shard = new ShardContext(MachineLimits.DEFAULT);
+        shard.raiseVersion(FormatVersion.NEWEST);
+        shard.advanceTo(1, in.i64());
+        Queue copy = GroupCodec.read(in, new Groups(shard, h.source()).createContext(1, 70))
+                .queues()
+                .find(71);
+        assertThat(origins(copy)).hasSize(2 * MIN_RUNS).allMatch(origin -> origin.queueId() == 72);
+        assertThat(copy.pageable().get(0L).chunks())
+                .allMatch(chunk -> chunk.isPaged() && chunk.first().origin().queueId() == 72);
+    }
+
+    private ByteBuffer imported(ByteBuffer image, long groupId, Map<Long, Long> ids) {
+        ForeignImage foreign = new ForeignImage(
+                FormatVersion.NEWEST,
+                image,
+                groupId,
+                ids,
+                Long.MAX_VALUE,
+                0,
+                false,
+                at -> h.source().message(MessageRange.indexOf(at), MessageRange.ordinalOf(at)));
+        return DetachedGroup.localize(foreign).bytes();
     }
 
     @Test

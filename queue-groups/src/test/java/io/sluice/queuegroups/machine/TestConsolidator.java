@@ -72,7 +72,10 @@ record TestConsolidator(ShardMachine machine, Map<Long, ByteBuffer> log, Consume
                 .forEach(moves::add);
         if (!moves.isEmpty()) {
             MessageListId list = stretch.list();
-            log(list, new RelocateCommand(list.queueId(), moves, Messages.read(log, moves), List.of(), true));
+            log(
+                    list,
+                    new RelocateCommand(
+                            list.queueId(), moves, Messages.read(log, moves), List.of(), true, list.laneId()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.service;
 
+import io.sluice.config.HeapAccount;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.LogNode;
@@ -66,6 +67,7 @@ public final class ControlService implements AutoCloseable {
     private final ControlState state = new ControlState();
     private final ControlMachine machine = new ControlMachine(state);
     private final DefinitionHeap heap;
+    private final HeapAccount account;
     private final SigningSecrets secrets;
     private final TenantDirectory directory;
     private final EntryCodec codec = new EntryCodec();
@@ -95,6 +97,7 @@ public final class ControlService implements AutoCloseable {
         this.node = node;
         this.shards = parts.shards();
         this.heap = new DefinitionHeap(state, machine, parts.heap());
+        this.account = parts.heap();
         ControlShard shard = new ControlShard(state, machine, directory, heap);
         LogNode logs = parts.logs();
         this.log = members == null ? logs.open(LOG_NAME, shard) : logs.open(LOG_NAME, members, shard);
@@ -204,6 +207,10 @@ public final class ControlService implements AutoCloseable {
 
     public SiblingDefinitions definitions() {
         return definitions;
+    }
+
+    public HeapAccount heap() {
+        return account;
     }
 
     public ItemEraser eraser() {

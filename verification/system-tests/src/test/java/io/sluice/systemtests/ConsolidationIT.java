@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsolidationIT {
     private static final String STREAM = "orders/history";
     private static final String WORK = "orders/waiting";
+    private static final String DEAD = "orders/dead";
     private static final int COUNT = 600;
 
     @TempDir
@@ -49,9 +50,14 @@ class ConsolidationIT {
                             JsonObject.of("enabled", true).encode());
             key = node.onboard("acme", new JsonObject(), WORK);
             node.define("acme", STREAM, JsonObject.of("form", "stream"));
+            node.define("acme", DEAD, JsonObject.of("priority", true));
+            node.define(
+                    "acme",
+                    "orders/full",
+                    JsonObject.of("maxMessages", 1, "overflow", "dead-letter", "deadLetterQueue", "dead"));
             fill(node, key);
             Eventually.holds(
-                    () -> metric(node, "sluice_shard_consolidated_messages_total") > COUNT
+                    () -> metric(node, "sluice_shard_consolidated_messages_total") > 2 * COUNT
                             && metric(node, "sluice_shard_consolidation_due_bytes") == 0,
                     () -> "not consolidated");
             published = replay(node, "acme", key, STREAM);
@@ -67,6 +73,7 @@ class ConsolidationIT {
             run(node, "tenant import --as twin --file '" + dir.resolve("acme.sluice") + "'");
             assertThat(replay(node, "twin", key, STREAM)).isEqualTo(published);
             replay(node, "twin", key, WORK);
+            replay(node, "twin", key, DEAD);
             run(node, "backup '" + dir.resolve("backups") + "'");
         }
 
@@ -80,6 +87,7 @@ class ConsolidationIT {
         try (TestNode node = TestNode.start(dir.resolve("second"), "--cluster-name=paged")) {
             assertThat(replay(node, "acme", key, STREAM)).isEqualTo(published);
             replay(node, "acme", key, WORK);
+            replay(node, "acme", key, DEAD);
         }
     }
 
@@ -88,8 +96,10 @@ class ConsolidationIT {
                 Publisher publisher = client.publisher("orders")) {
             for (int i = 0; i < COUNT; i++) {
                 var unused = publisher.publish("history", Message.of("message " + i));
+                unused = publisher.publish("full", Message.of("message " + i));
                 publisher.publish("waiting", Message.of("message " + i)).join();
             }
+            publisher.publish("full", Message.of("displaces the last message")).join();
         }
     }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * message, it is relocated, moved and exported like any other. Because it is in the key, it stays readable in an
  * encrypted entry.
  *
- * @param listId the id of a topic's message list; 0 for the ready messages of a work queue
+ * @param listId the id of a topic's message list; 0 for the ready messages of a work queue; from format
+ *     version 7 on, {@link #listIdOfLane} for those of a lane
  * @param start the position of the first message
  * @param end the position after the last message
  * @param partRuns the number of runs in each part of the page but the last
@@ -27,6 +28,11 @@ public record IndexPageCommand(long queueId, long listId, long start, long end, 
 
     private static final int MAGIC = 0xFF494458;
     private static final int PAGE_AT = MessageFormat.FIXED_BYTES + Short.BYTES + Integer.BYTES;
+
+    /** Returns the list id of a lane, which is negative. */
+    public static long listIdOfLane(int laneId) {
+        return -1L - laneId;
+    }
 
     /**
      * Wraps an encoded page in a message.

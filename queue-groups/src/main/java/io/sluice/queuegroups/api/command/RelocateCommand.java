@@ -12,17 +12,32 @@ import java.util.List;
  *
  * <p>Layout 1: {@code u64 queueId}, the old locations as in {@link MessageRange#write}, then the messages in the same
  * order. Layout 3 adds flag 1: {@code u16 count} and the ids of the other queues follow the ranges. Layout 6 adds flag
- * 2: the ranges may be in any order.
+ * 2: the ranges may be in any order. Layout 7 adds flag 4: {@code u16 laneId} follows the other queues.
  *
  * @param moves the old locations, without overlaps; sorted by index and ordinal unless {@code inAnyOrder}
  * @param messages the messages in wire format
  * @param otherQueueIds other queues of the group that share some of these messages, and that will share the copies
+ * @param laneId the lane whose ready messages get the copies, or {@link #WHOLE_QUEUE}. The lanes of a queue share their
+ *     log entries, so a search of the whole queue would decode the runs of all lanes
  */
 public record RelocateCommand(
-        long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds, boolean inAnyOrder)
+        long queueId,
+        List<MessageRange> moves,
+        ByteBuffer messages,
+        List<Long> otherQueueIds,
+        boolean inAnyOrder,
+        int laneId)
         implements Payload {
+    public static final int WHOLE_QUEUE = -1;
+
     private static final int SHARED = 1;
     private static final int ANY_ORDER = 2;
+    private static final int ONE_LANE = 4;
+
+    public RelocateCommand(
+            long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds, boolean inAnyOrder) {
+        this(queueId, moves, messages, otherQueueIds, inAnyOrder, WHOLE_QUEUE);
+    }
 
     public RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds) {
         this(queueId, moves, messages, otherQueueIds, false);
@@ -34,12 +49,17 @@ public record RelocateCommand(
 
     @Override
     public int layout() {
+        if (laneId != WHOLE_QUEUE) {
+            return FormatFeature.CONSOLIDATED_LANES.since();
+        }
         return inAnyOrder ? FormatFeature.INDEX_PAGES.since() : otherQueueIds.isEmpty() ? 1 : 3;
     }
 
     @Override
     public int flags() {
-        return (otherQueueIds.isEmpty() ? 0 : SHARED) | (inAnyOrder ? ANY_ORDER : 0);
+        return (otherQueueIds.isEmpty() ? 0 : SHARED)
+                | (inAnyOrder ? ANY_ORDER : 0)
+                | (laneId == WHOLE_QUEUE ? 0 : ONE_LANE);
     }
 
     @Override
@@ -54,6 +74,9 @@ public record RelocateCommand(
         if (!otherQueueIds.isEmpty()) {
             out.u16(otherQueueIds.size());
             otherQueueIds.forEach(out::i64);
+        }
+        if (laneId != WHOLE_QUEUE) {
+            out.u16(laneId);
         }
     }
 
@@ -70,6 +93,7 @@ public record RelocateCommand(
         for (int left = (in.flags() & SHARED) == 0 ? 0 : in.u16(); left > 0; left--) {
             others.add(in.i64());
         }
-        return new RelocateCommand(queueId, moves, in.rest(), others, inAnyOrder);
+        int laneId = (in.flags() & ONE_LANE) == 0 ? WHOLE_QUEUE : in.u16();
+        return new RelocateCommand(queueId, moves, in.rest(), others, inAnyOrder, laneId);
     }
 }

@@ -33,6 +33,7 @@ import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.TopicQueue;
+import io.sluice.queuegroups.machine.queue.WorkQueue;
 import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
 import io.sluice.queuegroups.machine.queue.routing.DeadLetterForward;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
@@ -342,7 +343,12 @@ final class QueueCommands {
         if (relocate.queueId() == OutboxId.WILLS || relocate.otherQueueIds().contains(OutboxId.WILLS)) {
             sessionStates.rewriteWills(relocation::mayAffect, relocation);
         }
-        relocate(relocate.queueId(), relocation);
+        if (relocate.laneId() == RelocateCommand.WHOLE_QUEUE) {
+            relocate(relocate.queueId(), relocation);
+        } else if (queues.findEvenIfDeleted(relocate.queueId()) instanceof WorkQueue queue) {
+            queue.relocateLane(relocate.laneId(), relocation);
+            queues.scheduler().reschedule(queue);
+        }
         relocate.otherQueueIds().forEach(queueId -> relocate(queueId, relocation));
     }
 

@@ -19,7 +19,6 @@ import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.store.Chunk;
-import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.Ttl;
 import java.nio.ByteBuffer;
@@ -89,9 +88,7 @@ public final class QueueSurveyor {
         if (query.subject() == QueueSurvey.Subject.INTERLEAVED) {
             long runs = query.queues().stream()
                     .map(each -> group.queues().findEvenIfDeleted(each.queueId()))
-                    .mapToLong(queue -> queue == null
-                            ? 0
-                            : Pageable.interleavedRuns(queue.pageable().values()))
+                    .mapToLong(queue -> queue == null ? 0 : queue.interleavedRuns())
                     .sum();
             return new QueueSurvey(List.of(), 0, 0, runs, false);
         }

@@ -40,7 +40,7 @@ public record ConsolidationRule(int minRuns, long afterMs, long nowMs, boolean u
     /**
      * Returns whether the runs of the chunk are worth consolidating: the chunk is not paged, its runs are small on
      * average, and its earliest expiry is far ahead or has passed. Only the first run is decoded; it must be old
-     * enough, and not a dead letter.
+     * enough.
      */
     boolean qualifies(Chunk chunk, Ttl ttl) {
         int maxBytes =
@@ -51,7 +51,6 @@ public record ConsolidationRule(int minRuns, long afterMs, long nowMs, boolean u
         return !chunk.isPaged()
                 && chunk.bytes() <= (long) maxBytes * chunk.runs()
                 && (remainingMs < 0 || remainingMs >= (urgent ? afterMs : MIN_TTL_FACTOR * afterMs))
-                && !chunk.first().isDeadLetter()
                 && isOld(chunk.first());
     }
 

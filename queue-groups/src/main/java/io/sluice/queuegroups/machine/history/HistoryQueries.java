@@ -96,7 +96,11 @@ public final class HistoryQueries {
             return null;
         }
         Pageable list = lists(group, queue).get(id.listId());
-        return list == null ? null : new ListHistory(id, queue, list, rule);
+        return list == null ? null : history(id, queue, list, rule);
+    }
+
+    private ListHistory history(MessageListId id, Queue queue, Pageable list, ConsolidationRule rule) {
+        return new ListHistory(id, queue, list, rule, shard.has(FormatFeature.CONSOLIDATED_LANES));
     }
 
     /**
@@ -139,7 +143,7 @@ public final class HistoryQueries {
                 MessageListId id = new MessageListId(
                         group.tenantId(), group.groupId(), queue.definition().queueId(), each.getKey());
                 ConsolidationCandidate candidate =
-                        new ListHistory(id, queue, each.getValue(), rule).candidate(fromPosition.applyAsLong(id));
+                        history(id, queue, each.getValue(), rule).candidate(fromPosition.applyAsLong(id));
                 if (candidate != null) {
                     found.add(candidate);
                     units += CHUNKS_PER_UNIT;

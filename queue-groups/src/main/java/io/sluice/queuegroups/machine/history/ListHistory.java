@@ -10,6 +10,7 @@ import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.Run;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import it.unimi.dsi.fastutil.longs.LongSet;
+import it.unimi.dsi.fastutil.longs.LongSets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * builds their index pages. Changes no replicated state. A <em>series</em> is a sequence of adjacent chunks that all
  * qualify.
  */
-record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRule rule) {
+record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRule rule, boolean pagesDeadLetters) {
     /**
      * The minimum number of small extents for which a range is relocated. A range may begin and end within earlier
      * copies, and those two short extents are no reason to copy it again.
@@ -89,7 +90,12 @@ record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRu
     private boolean qualifies(Chunk chunk, long fromPosition) {
         return chunk.endPosition() > fromPosition
                 && chunk.startPosition() < list.stableEnd()
-                && rule.qualifies(chunk, queue.definition().ttl());
+                && rule.qualifies(chunk, queue.definition().ttl())
+                && (pagesDeadLetters || !chunk.first().isDeadLetter());
+    }
+
+    private boolean mayBePaged(Run run) {
+        return pagesDeadLetters || !run.isDeadLetter();
     }
 
     /**
@@ -106,10 +112,9 @@ record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRu
         }
         long first = found.get(0).position();
         long end = found.get(found.size() - 1).endPosition();
-        LongSet shared = entriesOfOtherLists(first, end);
-        // A dead letter contains the id of its source queue, which an import changes. An index page cannot change, so
-        // it must not contain dead letters.
-        boolean pageable = found.stream().noneMatch(Run::isDeadLetter)
+        // Lanes share entries, but no messages.
+        LongSet shared = id.isLane() ? LongSets.emptySet() : entriesOfOtherLists(first, end);
+        boolean pageable = found.stream().allMatch(this::mayBePaged)
                 && found.stream().filter(run -> shared.contains(run.index())).count() * RUNS_PER_SHARED <= found.size();
         return new ConsolidationRange(id, first, end, pageable ? scattered(found, shared) : List.of(), pageable);
     }
@@ -121,6 +126,7 @@ record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRu
      */
     private boolean collect(List<Chunk> series, long start, long maxBytes, List<Run> found) {
         long bytes = 0;
+        int maxRuns = rule.rangeRuns();
         for (Chunk chunk : series) {
             for (Run run : chunk.runList()) {
                 if (run.position() < start) {
@@ -131,7 +137,9 @@ record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRu
                 }
                 found.add(run);
                 bytes += run.bytes();
-                if (bytes >= maxBytes || found.size() == rule.rangeRuns()) {
+                // With their origins, a whole range of dead letters might not fit into a page.
+                maxRuns = run.isDeadLetter() ? rule.rangeRuns() / 2 : maxRuns;
+                if (bytes >= maxBytes || found.size() >= maxRuns) {
                     return true;
                 }
             }
@@ -196,7 +204,7 @@ record ListHistory(MessageListId id, Queue queue, Pageable list, ConsolidationRu
         List<Run> runs = new ArrayList<>();
         Predicate<Run> within = run -> run.position() >= Math.max(range.start(), list.headPosition())
                 && run.endPosition() <= range.end()
-                && !run.isDeadLetter();
+                && mayBePaged(run);
         Chunk before = null;
         for (Chunk chunk : list.chunks()) {
             if (chunk.endPosition() <= range.start()) {

@@ -214,6 +214,11 @@ public interface Queue {
         return Collections.emptyMap();
     }
 
+    /** Returns how many paged runs a change of the queue's type may load; see {@link Pageable#interleavedRuns}. */
+    default long interleavedRuns() {
+        return Pageable.interleavedRuns(pageable().values());
+    }
+
     /** Replaces runs of a message list by an index page. Ignores a list that is not {@link #pageable}. */
     default void replaceByPage(long listId, PageReplacement paging) {}
 

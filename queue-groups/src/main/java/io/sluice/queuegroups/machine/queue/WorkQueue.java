@@ -38,6 +38,7 @@ import io.sluice.queuegroups.machine.store.LaneSource;
 import io.sluice.queuegroups.machine.store.PageReplacement;
 import io.sluice.queuegroups.machine.store.Pageable;
 import io.sluice.queuegroups.machine.store.PendingReleases;
+import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.store.RunDeque;
 import io.sluice.queuegroups.machine.subscription.DeadLetters;
@@ -45,6 +46,7 @@ import io.sluice.queuegroups.machine.subscription.Dispatcher;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -381,10 +383,28 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         return undelivered.pageable();
     }
 
-    /** Ignores the id, since {@link #pageable} returns at most one list for a work queue. */
+    /** Ignores the id if the queue has no lanes, since it then has only one list. */
     @Override
     public void replaceByPage(long listId, PageReplacement paging) {
-        pageable().values().forEach(list -> list.applyPage(paging));
+        Pageable list = pageable().get(undelivered.lanes() == null ? 0 : listId);
+        if (list != null) {
+            list.applyPage(paging);
+        }
+    }
+
+    @Override
+    public void relocateLane(int laneId, Relocation relocation) {
+        LaneSource lanes = undelivered.lanes();
+        if (lanes != null) {
+            lanes.relocate(laneId, relocation);
+        }
+    }
+
+    @Override
+    public long interleavedRuns() {
+        List<Pageable> lists = new ArrayList<>();
+        undelivered.ready().lists().forEach(lists::add);
+        return Pageable.interleavedRuns(lists);
     }
 
     @Override

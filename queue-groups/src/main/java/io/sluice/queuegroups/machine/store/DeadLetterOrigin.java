@@ -32,6 +32,10 @@ public record DeadLetterOrigin(
         this(queueId, subscriptionId, reason, deliveries, failures, atMs, 0);
     }
 
+    DeadLetterOrigin withQueueId(long id) {
+        return new DeadLetterOrigin(id, subscriptionId, reason, deliveries, failures, atMs, firstPulledMs);
+    }
+
     public DeadLetterOrigin withSubscriptionId(long id) {
         return new DeadLetterOrigin(queueId, id, reason, deliveries, failures, atMs, firstPulledMs);
     }

@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.store;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -8,6 +9,7 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.PriorityLevels.Rule;
 import it.unimi.dsi.fastutil.ints.Int2ObjectLinkedOpenHashMap;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -211,6 +213,22 @@ public final class LaneSource implements ReadyRuns {
     public boolean hasPagedRuns() {
         return Stream.concat(unsorted.lists().stream(), priorityLanes().map(lane -> lane.ready))
                 .anyMatch(RunDeque::hasPagedRuns);
+    }
+
+    /** Returns the lanes that can be consolidated, by their list id. Paging changes no sum and no rank of a lane. */
+    public Map<Long, Pageable> pageable() {
+        Map<Long, Pageable> byId = new LinkedHashMap<>();
+        priorityLanes().forEach(lane -> byId.put(IndexPageCommand.listIdOfLane(lane.id), lane.ready));
+        return byId;
+    }
+
+    /** Applies a relocation to the ready messages of one lane, if it exists. That changes no sum and no rank either. */
+    public void relocate(int laneId, Relocation relocation) {
+        Lane lane = lanes.get(laneId);
+        if (lane != null) {
+            WorkBudget unlimited = new WorkBudget(Integer.MAX_VALUE);
+            lane.ready.rewrite(relocation::mayAffect, relocation::mayAffect, relocation, unlimited);
+        }
     }
 
     /** Returns the lanes of priorities, and lane 0, which has the messages from before and after the use of lanes. */

@@ -61,7 +61,7 @@ public final class PageReplacement {
                 .map(part -> part.sums)
                 .reduce(ChunkSums::plus)
                 .orElseThrow();
-        PagedRuns.Page stored = new PagedRuns.Page(pages, message, StateWriter.crc(bytes));
+        PagedRuns.Page stored = new PagedRuns.Page(pages, message, StateWriter.crc(bytes), SourceQueues.of(within));
         List<Chunk> result = new ArrayList<>(3);
         if (!before.isEmpty()) {
             result.add(Chunk.seal(before));

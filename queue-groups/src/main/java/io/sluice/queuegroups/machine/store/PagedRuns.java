@@ -31,22 +31,27 @@ record PagedRuns(Page page, int firstPart, ChunkSums sums, Run first, List<Run> 
      * @param message the log location of the page, as an extent
      * @param crc the CRC32C of the page's bytes
      */
-    record Page(IndexPages pages, Run message, int crc) {
+    record Page(IndexPages pages, Run message, int crc, SourceQueues sources) {
         Page at(long index, int ordinal) {
-            return new Page(pages, message.storedAt(index, ordinal), crc);
+            return new Page(pages, message.storedAt(index, ordinal), crc, sources);
         }
     }
 
     static PagedRuns of(Chunk chunk) {
-        return decode(chunk.data(), ChunkSums.of(chunk), Objects.requireNonNull(chunk.pages()));
+        return decode(
+                new StateReader(ByteBuffer.wrap(chunk.data())),
+                ChunkSums.of(chunk),
+                Objects.requireNonNull(chunk.pages()));
     }
 
-    private static PagedRuns decode(byte[] data, ChunkSums sums, IndexPages pages) {
-        StateReader in = new StateReader(ByteBuffer.wrap(data));
+    private static PagedRuns decode(StateReader in, ChunkSums sums, IndexPages pages) {
         in.count();
         Run first = new RunCodec().read(in);
-        Page page = new Page(pages, Extents.extent(in.varint(), (int) in.varint(), 1, in.varint()), in.i32());
-        return new PagedRuns(page, (int) in.varint(), sums, first, Extents.read(in));
+        Run message = Extents.extent(in.varint(), (int) in.varint(), 1, in.varint());
+        int crc = in.i32();
+        int firstPart = (int) in.varint();
+        List<Run> extents = Extents.read(in);
+        return new PagedRuns(new Page(pages, message, crc, SourceQueues.read(in)), firstPart, sums, first, extents);
     }
 
     /**
@@ -62,6 +67,7 @@ record PagedRuns(Page page, int firstPart, ChunkSums sums, Run first, List<Run> 
         out.i32(page.crc);
         out.varint(firstPart);
         Extents.write(extents, out);
+        page.sources.write(out);
         LongSummaryStatistics indexes = extents.stream().mapToLong(Run::index).summaryStatistics();
         indexes.accept(page.message.index());
         return sums.toPagedChunk(out.toByteArray(), indexes.getMin(), indexes.getMax(), page.pages);
@@ -81,7 +87,7 @@ record PagedRuns(Page page, int firstPart, ChunkSums sums, Run first, List<Run> 
     /** Reads what {@link Chunk#write} wrote after the marker of a paged chunk, and pins the page. */
     static Chunk read(StateReader in, IndexPages pages) {
         ChunkSums sums = ChunkSums.read(in);
-        PagedRuns stored = decode(in.bytes(in.count()), sums, pages);
+        PagedRuns stored = decode(in.nested(in.bytes(in.count())), sums, pages);
         long location = in.pageLocation(stored.page.message.location());
         Page page = stored.page.at(MessageRange.indexOf(location), MessageRange.ordinalOf(location));
         return new PagedRuns(page, stored.firstPart, sums, stored.first, stored.extents).pinAndEncode();
@@ -96,7 +102,11 @@ record PagedRuns(Page page, int firstPart, ChunkSums sums, Run first, List<Run> 
             IndexPage.Part part = all.get(number);
             List<Run> own = Extents.take(left, part.sums);
             parts.add(new PagedRuns(
-                    page, number, part.sums, located(part.iterator().next(), own), own));
+                    page,
+                    number,
+                    part.sums,
+                    located(page.sources.update(part.iterator().next()), own),
+                    own));
         }
         return parts;
     }
@@ -109,7 +119,9 @@ record PagedRuns(Page page, int firstPart, ChunkSums sums, Run first, List<Run> 
     /** Decodes the runs of a single part. Valid only for an element of {@link #parts}. */
     List<Run> runs() {
         IndexPage.Part part = page.pages.get(page.message, page.crc).parts().get(firstPart);
-        return Extents.locate(part.iterator(), extents);
+        List<Run> runs = Extents.locate(part.iterator(), extents);
+        runs.replaceAll(page.sources::update);
+        return runs;
     }
 
     /** Returns the first part that ends after the position. Such a part must exist. */

@@ -68,7 +68,7 @@ final class ConsolidationPlan {
                 .forEach(list -> round.putIfAbsent(list, 0L));
     }
 
-    /** Removes and returns the next message lists of the round, at most one for each queue. */
+    /** Removes and returns the next message lists of the round, at most one for each topic. */
     List<Turn> next(int maxCount) {
         List<Turn> turns = new ArrayList<>();
         Set<MessageListId> queues = new HashSet<>();
@@ -76,7 +76,7 @@ final class ConsolidationPlan {
         while (lists.hasNext() && turns.size() < maxCount) {
             Map.Entry<MessageListId, Long> each = lists.next();
             MessageListId list = each.getKey();
-            if (queues.add(new MessageListId(list.tenantId(), list.groupId(), list.queueId(), 0))) {
+            if (list.isLane() || queues.add(new MessageListId(list.tenantId(), list.groupId(), list.queueId(), 0))) {
                 turns.add(new Turn(list, each.getValue()));
                 lists.remove();
             }

@@ -209,6 +209,10 @@ public final class Consolidator {
                 stretches.stream().flatMap(each -> each.scattered().stream()).toList();
         int commandBytes = Math.min(env.settings.batchBytes(), env.settings.maxEntryBytes() / 2);
         RelocationReader reader = RelocationReader.inOrder(scattered, commandBytes);
+        stretches.stream()
+                .filter(each -> each.list().isLane())
+                .forEach(
+                        each -> reader.limitToLane(each.scattered(), each.list().laneId()));
         // The read begins by sorting thousands of runs, which would stall the event loop.
         return context.executeBlocking(() -> reader.read(reads.messages()).toCompletionStage(), false)
                 .compose(read -> Future.fromCompletionStage(read, context))

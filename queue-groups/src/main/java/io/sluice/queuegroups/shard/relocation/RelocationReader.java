@@ -38,6 +38,9 @@ final class RelocationReader {
     private final int maxCommandBytes;
     private final int version;
     private final boolean inAnyOrder;
+    /** The lane of each run whose command is for one lane only. */
+    private final Map<LiveRun, Integer> laneIds = new HashMap<>();
+
     private final List<Draft> drafts = new ArrayList<>();
     private final TreeMap<Long, Copy> copiesByPlace = new TreeMap<>();
 
@@ -66,6 +69,7 @@ final class RelocationReader {
             Map.Entry<Long, Long> before = ends.lowerEntry(place(run) + run.count());
             return first.queueId() == run.queueId()
                     && first.groupId() == run.groupId()
+                    && laneOf(first) == laneOf(run)
                     && bodyBytes + moreBytes + (long) RANGE_BYTES * moves.size() <= maxCommandBytes
                     && (before == null || before.getValue() <= place(run));
         }
@@ -73,7 +77,13 @@ final class RelocationReader {
         ShardCommand command() {
             ByteBuffer messages = ByteBuffer.allocate(bodyBytes);
             bodies.forEach(messages::put);
-            return new RelocateCommand(first.queueId(), moves, messages.flip(), List.copyOf(otherQueueIds), inAnyOrder)
+            return new RelocateCommand(
+                            first.queueId(),
+                            moves,
+                            messages.flip(),
+                            List.copyOf(otherQueueIds),
+                            inAnyOrder,
+                            laneOf(first))
                     .forGroup(first.tenantId(), first.groupId());
         }
     }
@@ -100,6 +110,15 @@ final class RelocationReader {
     /** The copies keep the order of these runs, wherever the originals are. */
     static RelocationReader inOrder(List<LiveRun> runs, int maxCommandBytes) {
         return new RelocationReader(runs, maxCommandBytes, FormatFeature.INDEX_PAGES.since(), true);
+    }
+
+    /** Limits the commands for these runs to the ready messages of one lane. Call it before {@link #read}. */
+    void limitToLane(List<LiveRun> ofLane, int laneId) {
+        ofLane.forEach(run -> laneIds.put(run, laneId));
+    }
+
+    private int laneOf(LiveRun run) {
+        return laneIds.getOrDefault(run, RelocateCommand.WHOLE_QUEUE);
     }
 
     /** Completes on any thread. */

@@ -299,6 +299,7 @@ class CommandLayoutsTest {
         List<MessageRange> moves = List.of(new MessageRange(7, 0, 1), new MessageRange(2, 3, 4));
         return Stream.of(
                 new RelocateCommand(1, moves, bytes(5), List.of(6L), true),
+                new RelocateCommand(1, moves, bytes(5), List.of(6L), true, 256),
                 new IndexPageCommand(1, 2, 3, 4, 5, IndexPageCommand.messageOf(new byte[] {6, 7})));
     }
 

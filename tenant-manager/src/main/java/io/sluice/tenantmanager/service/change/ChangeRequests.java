@@ -13,6 +13,7 @@ import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.lists.ZstdList;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
+import io.sluice.tenantmanager.service.check.BacklogMergeCheck;
 import io.sluice.tenantmanager.service.check.CompressionCheck;
 import io.sluice.tenantmanager.service.check.DeclaredFilterCheck;
 import io.sluice.tenantmanager.service.check.PartitionPolicyCheck;
@@ -57,6 +58,7 @@ public final class ChangeRequests {
     private final ControlService control;
     private final PolicyRouteCheck routes;
     private final DeclaredFilterCheck filters;
+    private final BacklogMergeCheck merges;
     private final PartitionPolicyCheck policies;
     private final UndeleteCheck returns;
     private final TransactionCheck transactions;
@@ -80,6 +82,7 @@ public final class ChangeRequests {
         this.control = control;
         this.routes = new PolicyRouteCheck(control, shards);
         this.filters = new DeclaredFilterCheck(control, shards);
+        this.merges = new BacklogMergeCheck(control, shards);
         this.policies = new PartitionPolicyCheck(control, shards);
         this.returns =
                 new UndeleteCheck(vertx, control, shards, id -> usage.apply(id).storageBytes());
@@ -262,6 +265,7 @@ public final class ChangeRequests {
                     () -> Future.succeededFuture(Optional.ofNullable(permissions.refuse(command, requester.key()))),
                     () -> routes.check(command, requester),
                     () -> filters.check(command, requester),
+                    () -> merges.check(command),
                     () -> policies.check(command, requester),
                     () -> transactions.check(command, requester),
                     () -> returns.check(command, requester),

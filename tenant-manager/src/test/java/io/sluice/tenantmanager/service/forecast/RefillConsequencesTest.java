@@ -7,11 +7,13 @@ import org.junit.jupiter.api.Test;
 class RefillConsequencesTest {
     @Test
     void aMergeThatCouldExhaustTheHeapNeedsForce() {
-        assertThat(RefillConsequences.of("g/q", RefillConsequences.MAX_MERGED_RUNS))
+        assertThat(RefillConsequences.of("g/q", RefillConsequences.MAX_MERGED_RUNS, 90_000_000))
                 .isEmpty();
-        assertThat(RefillConsequences.of("g/q", 100_000_000)).singleElement().satisfies(risk -> {
-            assertThat(risk.needsForce()).isTrue();
-            assertThat(risk.what()).contains("g/q:", "600 MB of heap", "filtered subscriptions");
-        });
+        assertThat(RefillConsequences.of("g/q", 100_000_000, 600_000_000))
+                .singleElement()
+                .satisfies(risk -> {
+                    assertThat(risk.needsForce()).isTrue();
+                    assertThat(risk.what()).contains("g/q:", "600 MB of heap", "filtered subscriptions");
+                });
     }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the work that one {@code WorkQueue} does on its backlog in ticks: expiry, sorting into lanes, shrinking to lower
- * limits, and redrives and merges. All work that can grow the heap without a client belongs here, so that the leader can
- * pause it at the tenant's heap limit (docs/adr/0290).
+ * limits, and redrives and merges. All work that can grow the heap without a client belongs here, so that the leader
+ * can pause it at the tenant's heap limit (docs/adr/0290).
  *
  * <p>Sorting always grows the heap, since lanes take more of it than a list. The other work grows it only if it moves
  * consolidated messages to another queue or an outbox. Otherwise it frees heap, and a pause does not affect it.

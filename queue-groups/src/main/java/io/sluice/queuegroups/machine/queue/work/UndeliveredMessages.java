@@ -88,9 +88,17 @@ public final class UndeliveredMessages {
         return lanes == null ? list : lanes;
     }
 
-    /** Returns the list of ready messages under the id 0, or nothing if they are in lanes. */
+    /**
+     * Returns the list of ready messages under the id 0, or else the lanes of priorities. The lanes of fairness keys
+     * are too many: the leader would read the same log entries again for each of them.
+     */
     public Map<Long, Pageable> pageable() {
-        return lanes == null ? Collections.singletonMap(0L, list) : Collections.emptyMap();
+        if (lanes == null) {
+            return Collections.singletonMap(0L, list);
+        }
+        boolean pagesLanes = context.shard().has(FormatFeature.CONSOLIDATED_LANES)
+                && totals.definition().options().get(QueueOption.FAIR_BY).isEmpty();
+        return pagesLanes ? lanes.pageable() : Collections.emptyMap();
     }
 
     /** Returns the lanes, or null if the queue has none. */
@@ -119,7 +127,7 @@ public final class UndeliveredMessages {
     }
 
     /**
-     * Removes lanes that were switched off and have become empty since, because lanes cannot use index pages. Returns
+     * Removes lanes that were switched off and have become empty since, because a list takes less heap. Returns
      * whether it removed them.
      */
     public boolean closeIdleLanes() {

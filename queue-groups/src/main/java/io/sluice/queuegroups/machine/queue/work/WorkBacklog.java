@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SortLanesCommand;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
+import io.sluice.queuegroups.machine.store.Relocation;
 import io.sluice.queuegroups.machine.store.Run;
 import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.util.List;
@@ -63,6 +64,9 @@ public interface WorkBacklog {
 
     /** Moves ready messages into the lanes that the leader has read from their headers or message keys. */
     void sort(SortLanesCommand response);
+
+    /** Applies a relocation to the ready messages of one lane. Does nothing if there is no such lane. */
+    void relocateLane(int laneId, Relocation relocation);
 
     /** Returns the number of lanes, or 0 if the messages are in a single list. */
     int laneCount();
