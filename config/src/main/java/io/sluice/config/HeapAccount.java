@@ -27,6 +27,9 @@ public final class HeapAccount {
     /** Stands for the tenants that are being imported, and do not exist yet. */
     public static final long IMPORTED = -3;
 
+    /** Stands for a tenant, and holds the records that the evicted producers of all tenants have left. */
+    public static final long EVICTED = -4;
+
     /** A reservation of buffers up to this size is charged, but this account never refuses it (docs/adr/0233). */
     public static final long SMALL_RESERVATION_BYTES = 128 << 10;
 
@@ -35,6 +38,9 @@ public final class HeapAccount {
     private static final double LARGEST_SHARE = 0.4;
     /** Beyond that, the share halves each time that this part of the capacity is taken. */
     private static final double HALVING_PART = 1.0 / 24;
+
+    /** Evictions keep this part of the uncrowded heap free, so that they begin before any limit falls. */
+    private static final int HEADROOM_PART = 8;
 
     private static final int OVERDRAFTS_IN_SHARE = 8;
     private static final int ALLOWANCES_IN_SHARE = 4;
@@ -53,6 +59,7 @@ public final class HeapAccount {
     private final Map<HeapReservation.Kind, HeapReservation.Loan> loans = new ConcurrentHashMap<>();
 
     private volatile Map<Long, Set<HeapUse>> fullElsewhere = Map.of();
+    private volatile long excessElsewhereBytes;
     private volatile ObjLongConsumer<HeapUse> onRefusal = (use, tenantId) -> {};
 
     public HeapAccount(long capacityBytes) {
@@ -143,6 +150,16 @@ public final class HeapAccount {
         return use.refusal();
     }
 
+    /** Returns the {@link HeapUse#deletionAdvice} of the use that takes most of the tenant's heap, if one does. */
+    public String deletionAdvice(long tenantId) {
+        for (HeapUse use : HeapUse.values()) {
+            if (2 * heldBytes(tenantId, use) > heldBytes(tenantId)) {
+                return use.deletionAdvice();
+            }
+        }
+        return "";
+    }
+
     private long roomAfter(long tenantId, HeapUse use, long moreBytes) {
         long usedAfter = usedBytes.get() + moreBytes;
         long shareBytes = shareBytes(usedAfter);
@@ -173,6 +190,26 @@ public final class HeapAccount {
     /** While no more than this is used, each tenant may have the largest share. */
     public long uncrowdedBytes() {
         return (long) (capacityBytes * LARGEST_SHARE);
+    }
+
+    /** How much idle state this node would have to lose to be uncrowded with some headroom; 0 if it is. */
+    public long ownExcessBytes() {
+        return Math.max(0, usedBytes() - uncrowdedBytes() + uncrowdedBytes() / HEADROOM_PART);
+    }
+
+    /** The largest {@link #ownExcessBytes} of all nodes. */
+    public long excessBytes() {
+        return Math.max(ownExcessBytes(), excessElsewhereBytes);
+    }
+
+    /** Replaces what is known of the largest excess of the other nodes. */
+    public void excessElsewhere(long bytes) {
+        excessElsewhereBytes = bytes;
+    }
+
+    /** Whether the tenant holds more than its share, here or on a node that replicates it. */
+    public boolean isOverShare(long tenantId) {
+        return heldBytes(tenantId) > shareBytes() || fullElsewhere.containsKey(tenantId);
     }
 
     public long capacityBytes() {

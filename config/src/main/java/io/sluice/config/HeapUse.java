@@ -42,6 +42,20 @@ public enum HeapUse {
                 + ", or have the operator raise SLUICE_HEAP";
     }
 
+    /**
+     * Returns a sentence to append to a refusal, which names the command that deletes stored state of this use. Empty
+     * for the uses that have none. It is no part of {@link #refusal}, since that text is part of the released formats.
+     */
+    public String deletionAdvice() {
+        return switch (this) {
+            case SUBSCRIPTIONS ->
+                ". Subscriptions and offsets are never evicted: delete them with 'sluice queue delete --subscription'"
+                        + " or 'sluice presence delete'";
+            case BACKLOG, MEMORY_GROUPS -> ". Messages are never evicted: delete them with 'sluice queue purge'";
+            default -> "";
+        };
+    }
+
     /** What frees heap of this use, as an order in lower case. */
     public String remedy() {
         return remedy;

@@ -473,7 +473,9 @@ public record SluiceConfig(
                     min = "64KB",
                     max = "1GB",
                     doc = "maximum copy rate for groups that move to another shard, per source shard")
-            long moveBytesPerSecond) {
+            long moveBytesPerSecond,
+
+            ExpirySettings expiry) {
 
         /** With the usual pace of moves. */
         public GroupSettings(
@@ -492,7 +494,8 @@ public record SluiceConfig(
                     "false",
                     gatewayLostMs,
                     12,
-                    64 << 20);
+                    64 << 20,
+                    ExpirySettings.DEFAULT);
         }
 
         public boolean countsPerShard() {

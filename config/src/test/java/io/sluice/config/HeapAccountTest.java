@@ -41,6 +41,14 @@ class HeapAccountTest {
     }
 
     @Test
+    void aRefusalNamesTheOffsetsOrMessagesThatTakeTheHeapAndTheCommandThatDeletesThem() {
+        account.charge(1, HeapUse.SUBSCRIPTIONS, account.capacityBytes());
+        assertThat(account.deletionAdvice(1)).contains("offsets", "sluice presence delete");
+        account.charge(2, HeapUse.BACKLOG, 1 << 20);
+        assertThat(account.deletionAdvice(2)).contains("Messages", "sluice queue purge");
+    }
+
+    @Test
     void theLargestIsRefusedFirstAndOnlyWhatItHasMuchOf() {
         List<String> told = new ArrayList<>();
         account.onRefusal((use, tenant) -> told.add(tenant + " " + use.label()));

@@ -250,8 +250,10 @@ public enum FormatFeature {
     KEPT_GRACE(7),
     /** An outbox gets the room of a full queue before later publishes do. */
     OUTBOX_TURNS(7),
-    /** The leader evicts the state of idle producers when the heap is short. */
+    /** The leader evicts idle producers when the heap is short, and an evicted producer leaves a record. */
     EVICTED_PRODUCERS(7),
+    /** An operator sets when transactional ids, consumer groups, sessions and subscriptions expire. */
+    CLIENT_EXPIRY(7),
     /** The MQTT sessions that have been absent longest lose their messages first. */
     ABSENT_SESSIONS_FIRST(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */

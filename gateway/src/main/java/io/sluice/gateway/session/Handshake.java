@@ -204,7 +204,11 @@ final class Handshake {
                         .refusal(tenantId, HeapUse.CLIENTS, SessionHeap.connectionBytes(link) + loginBytes);
         return heapRefusal == null
                 ? loop.node().admission().gate(tenantId).connect()
-                : new Verdict.Refused(ErrorCode.QUOTA_EXCEEDED, "", heapRefusal, 0);
+                : new Verdict.Refused(
+                        ErrorCode.QUOTA_EXCEEDED,
+                        "",
+                        heapRefusal + loop.node().admission().heap().deletionAdvice(tenantId),
+                        0);
     }
 
     private Welcome welcome(Login login, Ticket ticket) {

@@ -272,7 +272,10 @@ public final class ProducerLog {
     }
 
     private void reject(ShardEvent.Rejected event, long first, long last, int retryAfterMs) {
-        client.rejected(first, last, new Refusal(event.code(), event.message(), retryAfterMs, event.cause()));
+        client.rejected(
+                first,
+                last,
+                new Refusal(event.code(), RefusalCause.explain(event.message()), retryAfterMs, event.cause()));
         stats.rejected(event.code()).add(last - first + 1);
     }
 

@@ -74,6 +74,13 @@ class ClientHeapTest {
     }
 
     @Test
+    void aRefusedLoginNamesTheMessagesThatTakeTheTenantsHeap() {
+        node.connected("acme").connection.heap().add(MB);
+        heap.charge(ACME, HeapUse.BACKLOG, 10 * MB);
+        assertThat(node.connected("acme").link.last(Failure.class).message()).contains("sluice queue purge");
+    }
+
+    @Test
     void aFirstProducerDrawsOnTheOverdraft() {
         Harness.Client first = node.connected("acme");
         Harness.Client second = node.connected("acme");

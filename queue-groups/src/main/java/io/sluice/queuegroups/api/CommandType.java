@@ -68,7 +68,7 @@ public enum CommandType {
     INDEX_PAGE(83, 6),
     RAISE_VERSION(34),
     STATE_HASH(35),
-    SET_LIMITS(36),
+    SET_LIMITS(36, 1, 7),
     FAN_OUT(37),
     SCREEN(38, 3, 4),
     SORT_LANES(45, 3),
@@ -81,6 +81,7 @@ public enum CommandType {
     DROP(47, 4),
     GRANT_UNACKED(71, 5),
     GATEWAY_SILENT(95, 7),
+    EVICT_PRODUCERS(97, 7),
     MARK(81, 5),
     MARKED(82, 5),
     /**
@@ -167,6 +168,7 @@ public enum CommandType {
             case DETACH_CONSUMER -> detachFlags(layout);
             case DEFINE_QUEUE, FORWARD -> FormatFeature.LOSSLESS_REDEFINITION.isIn(layout) ? ShardCommand.LOSSLESS : 0;
             case COPY_SUBSCRIPTION -> FormatFeature.SUBSCRIPTION_MODES.isIn(layout) ? 0b1 : 0;
+            case SET_LIMITS -> FormatFeature.CLIENT_EXPIRY.isIn(layout) ? 0b1 : 0;
             case CLOSE_PRODUCER, PICK_MESSAGES -> 0b1;
             default -> 0;
         };

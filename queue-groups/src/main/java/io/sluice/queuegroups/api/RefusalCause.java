@@ -24,10 +24,12 @@ public enum RefusalCause {
     private static final String OF_SECTION = "the queue of section ";
 
     private static final Map<String, RefusalCause> BY_TEXT = new HashMap<>();
+    private static final Map<String, String> ADVICE_BY_TEXT = new HashMap<>();
 
     static {
         List.of(NO_QUEUE, TOO_NEW, SEND_THE_REST).forEach(cause -> BY_TEXT.put(cause.text, cause));
         List.of(HeapUse.values()).forEach(use -> BY_TEXT.put(use.refusal(), NO_HEAP));
+        List.of(HeapUse.values()).forEach(use -> ADVICE_BY_TEXT.put(use.refusal(), use.deletionAdvice()));
     }
 
     private final String text;
@@ -41,13 +43,13 @@ public enum RefusalCause {
     }
 
     /**
-     * Returns the text of a refusal as users should see it. It differs only for {@link #TOO_NEW}, whose text between
-     * nodes lacks a part of the remedy.
+     * Returns the text of a refusal as users should see it. It differs for {@link #TOO_NEW} and {@link #NO_HEAP}, whose
+     * texts between nodes lack a part of the remedy.
      */
     public static String explain(String text) {
         return of(text) == TOO_NEW
                 ? "not all nodes of the queue group's shard allow this yet: " + FormatVersion.REMEDY
-                : text;
+                : text + ADVICE_BY_TEXT.getOrDefault(text, "");
     }
 
     /** Returns the text that stands for {@link #NO_QUEUE} in one section of a transaction. */

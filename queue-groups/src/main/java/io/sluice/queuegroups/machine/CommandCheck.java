@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.command.DeleteQueueCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.EndSessionStateCommand;
+import io.sluice.queuegroups.api.command.EvictProducersCommand;
 import io.sluice.queuegroups.api.command.ExpectLockoutCommand;
 import io.sluice.queuegroups.api.command.ForgetImportCommand;
 import io.sluice.queuegroups.api.command.ForgetUsageCommand;
@@ -170,6 +171,7 @@ public final class CommandCheck {
             case FORGET_USAGE -> ForgetUsageCommand.read(in);
             case RAISE_VERSION -> RaiseVersionCommand.read(in);
             case STATE_HASH -> StateHashCommand.read(in);
+            case EVICT_PRODUCERS -> EvictProducersCommand.read(in);
             case GRANT_UNACKED -> GrantUnackedCommand.read(in);
             case SET_LIMITS -> MachineLimits.read(in);
             case FORWARD -> checkForward(ForwardCommand.read(in));

@@ -110,6 +110,7 @@ final class GroupCommands {
                     DELETE_QUEUE,
                     DELETE_GROUP,
                     RELOCATE,
+                    EVICT_PRODUCERS,
                     FORWARD,
                     FORWARDED,
                     SUSPEND_GROUP,

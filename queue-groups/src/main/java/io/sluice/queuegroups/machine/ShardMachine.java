@@ -73,7 +73,7 @@ public final class ShardMachine {
         this.groups = new Groups(shardContext, log);
         this.moves = new Moves(shardContext, groups);
         this.commands = new GroupCommands(shardContext, groups, moves);
-        this.sweeps = new ShardSweeps(groups, commands);
+        this.sweeps = new ShardSweeps(shardContext, groups, commands);
         shardContext.usage().nameGroupsBy(groupId -> queues().queueAddress(groupId, 0));
     }
 

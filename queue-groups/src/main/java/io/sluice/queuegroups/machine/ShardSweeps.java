@@ -1,12 +1,15 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
 import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.machine.context.ClientKey;
+import io.sluice.queuegroups.machine.context.ShardContext;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.QueueWalk;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
@@ -34,11 +37,13 @@ final class ShardSweeps {
     private static final int LOSS = 1;
     private static final int SILENCE = 2;
 
+    private final ShardContext shardContext;
     private final Groups groups;
     private final GroupCommands commands;
     private final ArrayDeque<Sweep> unfinished = new ArrayDeque<>();
 
-    ShardSweeps(Groups groups, GroupCommands commands) {
+    ShardSweeps(ShardContext shardContext, Groups groups, GroupCommands commands) {
+        this.shardContext = shardContext;
         this.groups = groups;
         this.commands = commands;
     }
@@ -58,7 +63,8 @@ final class ShardSweeps {
     }
 
     /**
-     * Starts a sweep that dispatches each subscription with unsettled runs, which an earlier limit may have blocked.
+     * Starts a sweep that dispatches each subscription with unsettled runs, which an earlier limit may have blocked. It
+     * also applies the limits on expiry to the existing session states and subscriptions.
      */
     void limitsChanged() {
         step(new Sweep(null, new QueueWalk()));
@@ -128,9 +134,18 @@ final class ShardSweeps {
             return cause instanceof GatewayLostCommand lost && client.isOfGateway(lost.node(), lost.boot());
         }
 
+        private boolean changesExpiry() {
+            return cause == null && shardContext.has(FormatFeature.CLIENT_EXPIRY);
+        }
+
         @Override
         public int group(GroupMachine group) {
             int clients = group.producerCount() + group.sessionStates().size();
+            if (!group.isStopped() && changesExpiry()) {
+                // The change also finds the group's new due time.
+                commands.change(group, group.sessionStates()::applyExpiryLimits);
+                return 1 + clients;
+            }
             if (group.isStopped() || clients == 0 || cause instanceof GatewaySilentCommand) {
                 return 0;
             }
@@ -143,12 +158,29 @@ final class ShardSweeps {
 
         @Override
         public int queue(GroupMachine group, Queue queue) {
-            List<Subscription> affected = group.isStopped()
-                            || group.queues()
-                                    .softDeleted()
-                                    .isFrozen(queue.definition().queueId())
-                    ? List.of()
-                    : queue.subscriptions().stream().filter(this::isAffected).toList();
+            boolean isFrozen = group.isStopped()
+                    || group.queues().softDeleted().isFrozen(queue.definition().queueId());
+            return isFrozen ? 0 : applyDefaultExpiry(group, queue) + changeSubscriptions(group, queue);
+        }
+
+        private int applyDefaultExpiry(GroupMachine group, Queue queue) {
+            NamedSubscriptions named =
+                    changesExpiry() && shardContext.limits().expiry().subscriptionMs() > 0
+                            ? queue.namedSubscriptions()
+                            : null;
+            if (named == null) {
+                return 0;
+            }
+            commands.change(group, () -> {
+                group.queues().scheduler().touch(queue);
+                named.topicSubscriptions().defaultExpiry().applyToAll();
+            });
+            return named.topicSubscriptions().weightedCount();
+        }
+
+        private int changeSubscriptions(GroupMachine group, Queue queue) {
+            List<Subscription> affected =
+                    queue.subscriptions().stream().filter(this::isAffected).toList();
             if (affected.isEmpty()) {
                 return 0;
             }

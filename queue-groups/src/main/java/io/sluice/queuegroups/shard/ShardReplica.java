@@ -1,10 +1,12 @@
 package io.sluice.queuegroups.shard;
 
+import io.sluice.config.ExpirySettings;
 import io.sluice.config.ShardNumbers;
 import io.sluice.log.api.LogClock;
 import io.sluice.log.api.LogMembers;
 import io.sluice.log.api.ReplicatedLog;
 import io.sluice.queuegroups.api.QueueGroupsEnvironment;
+import io.sluice.queuegroups.machine.context.ClientExpiry;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
@@ -48,6 +50,7 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
         MachineLimits rest = MachineLimits.DEFAULT;
         long fitting = Math.max(MIN_UNSETTLED_RUNS, heapBytes / HEAP_BYTES_PER_UNSETTLED_RUN);
         int unsettledRuns = (int) Math.min(rest.maxUnsettledRunsPerTenant(), fitting);
+        ExpirySettings expiry = env.groups().expiry();
         return new MachineLimits(
                 env.groups().maxProducersPerGroup(),
                 env.groups().producerExpiryMs(),
@@ -58,6 +61,11 @@ record ShardReplica(int shard, ReplicatedLog log, ShardStateMachine machine, Log
                 env.groups().maxProducerBytesPerTenant(),
                 rest.tickWorkCount(),
                 env.groups().maxSubscriptionsPerTenant(),
-                rest.maxDedupeIdsPerTenant());
+                rest.maxDedupeIdsPerTenant(),
+                new ClientExpiry(
+                        expiry.transactionalIdMs(),
+                        expiry.consumerGroupMs(),
+                        expiry.sessionMs(),
+                        expiry.subscriptionMs()));
     }
 }

@@ -16,6 +16,7 @@ class RefusalCauseTest {
                 .isEqualTo(RefusalCause.TOO_NEW);
         assertThat(RefusalCause.explain(ShardCommand.TOO_NEW)).contains("version raise");
         assertThat(RefusalCause.of(HeapUse.BACKLOG.refusal())).isEqualTo(RefusalCause.NO_HEAP);
+        assertThat(RefusalCause.explain(HeapUse.BACKLOG.refusal())).endsWith("'sluice queue purge'");
         assertThat(RefusalCause.of("")).isEqualTo(RefusalCause.OTHER);
         assertThat(RefusalCause.of("the group does not exist")).isEqualTo(RefusalCause.OTHER);
     }

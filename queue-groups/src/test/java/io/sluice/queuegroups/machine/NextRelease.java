@@ -35,8 +35,8 @@ final class NextRelease {
         patch(
                 SOURCES,
                 "CommandType.java",
-                "SET_LIMITS(36)",
-                "SET_LIMITS(36, 1, " + VERSION + "), PAINT(127, " + VERSION + ")");
+                "SET_LIMITS(36, 1, 7)",
+                "SET_LIMITS(36, 1, 7, " + VERSION + "), PAINT(127, " + VERSION + ")");
         patch(SOURCES, "CommandCheck.java", "case SET_LIMITS ->", "case SET_LIMITS, PAINT ->");
         patch(
                 SOURCES,

@@ -11,6 +11,7 @@ import io.sluice.queuegroups.Seeds;
 import io.sluice.queuegroups.api.ForeignImage;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.EvictProducersCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PayloadReader;
 import io.sluice.queuegroups.api.command.PublishCommand;
@@ -277,6 +278,21 @@ class StampsTest {
         two.of(1).tick(600_000);
         append(21, 0, 0, 1);
         assertThat(chargedBytes()).isLessThan(full);
+    }
+
+    @Test
+    void theRetryOfAnEvictedProducerIsRefusedAndItsNextBatchIsStored() {
+        raiseTo(FormatFeature.EVICTED_PRODUCERS);
+        assertThat(List.of(append(7, 1, 0, 3), append(7, 1, 3, 2), append(8, 0, 0, 1)))
+                .containsExactly(1L, 4L, 6L);
+        two.apply(new EvictProducersCommand(EvictProducersCommand.Kind.BATCH_HISTORIES, Long.MAX_VALUE, 9)
+                .forGroup(Harness.TENANT, 1));
+        two.of(1).restart();
+        two.move(1, () -> {});
+        assertThat(List.of(append(7, 1, 0, 3), append(7, 1, 3, 2), append(7, 0, 5, 1), append(8, 0, 0, 1)))
+                .containsOnly(ErrorCode.FORBIDDEN);
+        assertThat(List.of(append(7, 1, 5, 1), append(8, 1, 0, 1), append(9, 0, 0, 1)))
+                .containsExactly(7L, 8L, 9L);
     }
 
     @Test

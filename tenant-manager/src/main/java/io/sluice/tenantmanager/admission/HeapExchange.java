@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 
 /**
  * Tells the other nodes which tenants have no room left in this node's heap. A follower must hold whatever its leader
- * admits, so the leader refuses in its place. Safe for any thread.
+ * admits, so the leader refuses in its place. It also tells them how crowded this heap is, so that leaders evict idle
+ * producers for it. Safe for any thread.
  */
 public final class HeapExchange implements AutoCloseable {
     private static final String ADDRESS = "limits.heap@";
@@ -34,7 +35,7 @@ public final class HeapExchange implements AutoCloseable {
     private boolean wasFull;
 
     /** @param full ids of tenants, by the label of a use */
-    private record Heard(JsonObject full, long round) {}
+    private record Heard(JsonObject full, long excessBytes, long round) {}
 
     /** @param nodes ids of all nodes, this one among them */
     public HeapExchange(Vertx vertx, String self, Supplier<List<String>> nodes, HeapAccount account) {
@@ -52,13 +53,16 @@ public final class HeapExchange implements AutoCloseable {
             inform();
         }
         JsonObject full = fullHere();
-        if (wasFull || !full.isEmpty()) {
-            JsonObject report = new JsonObject().put("node", self).put("full", full);
+        long excessBytes = account.ownExcessBytes();
+        boolean isFull = !full.isEmpty() || excessBytes > 0;
+        if (wasFull || isFull) {
+            JsonObject report =
+                    new JsonObject().put("node", self).put("full", full).put("excessBytes", excessBytes);
             nodes.get().stream()
                     .filter(node -> !node.equals(self))
                     .forEach(node -> vertx.eventBus().send(ADDRESS + node, report));
         }
-        wasFull = !full.isEmpty();
+        wasFull = isFull;
     }
 
     private JsonObject fullHere() {
@@ -82,7 +86,9 @@ public final class HeapExchange implements AutoCloseable {
     }
 
     private synchronized void received(JsonObject report) {
-        heard.put(report.getString("node"), new Heard(report.getJsonObject("full"), round));
+        heard.put(
+                report.getString("node"),
+                new Heard(report.getJsonObject("full"), report.getLong("excessBytes", 0L), round));
         inform();
     }
 
@@ -97,6 +103,8 @@ public final class HeapExchange implements AutoCloseable {
             }
         }
         account.fullElsewhere(uses);
+        account.excessElsewhere(
+                heard.values().stream().mapToLong(Heard::excessBytes).max().orElse(0));
     }
 
     @Override

@@ -142,7 +142,8 @@ public final class DefinitionHeap {
                     null);
         }
         String message = "the nodes have no memory for " + after.queueCount() + " queues of tenant '" + after.name()
-                + "' with their subscriptions, labels and keys: delete some, or have the operator raise SLUICE_HEAP";
+                + "' with their subscriptions, labels and keys: delete some, or have the operator raise SLUICE_HEAP"
+                + (before == null ? "" : account.deletionAdvice(before.id()));
         return new Growth(NOBODY, 0, 0, Refused.quota("queues", message));
     }
 

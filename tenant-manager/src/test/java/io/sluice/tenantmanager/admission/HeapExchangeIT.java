@@ -26,8 +26,12 @@ class HeapExchangeIT {
             awaitAllowed(false);
             assertThat(leader.allows(7, HeapUse.CLIENTS, 0)).isTrue();
             assertThat(leader.allows(8, HeapUse.BACKLOG, 0)).isTrue();
+            assertThat(leader.excessBytes())
+                    .isEqualTo(follower.ownExcessBytes())
+                    .isPositive();
             two.close();
             awaitAllowed(true);
+            Eventually.passes(() -> assertThat(leader.excessBytes()).isZero());
             one.close();
         } finally {
             vertx.close().await();

@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import io.sluice.config.ExpirySettings;
 import io.sluice.config.LogSettings;
 import io.sluice.config.SluiceConfig.GroupSettings;
 import io.sluice.gateway.api.FailedLogins;
@@ -104,7 +105,8 @@ final class SimNode {
                         "false",
                         10_000,
                         12,
-                        cluster.moveBytesPerSecond),
+                        cluster.moveBytesPerSecond,
+                        ExpirySettings.DEFAULT),
                 startedMeters,
                 directory.new Lookup(cluster.compressingTenants),
                 new NodeIdentity(id, number, boot),

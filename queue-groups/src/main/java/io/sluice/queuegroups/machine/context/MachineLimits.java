@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.context;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.PayloadReader;
@@ -20,6 +21,8 @@ import io.sluice.queuegroups.machine.state.StateWriter;
  *   <li>{@code u64 maxProducerBytesPerTenant}, {@code u32 tickWorkCount}, {@code u32 maxSubscriptionsPerTenant},
  *       {@code u32 maxDedupeIdsPerTenant}
  * </ol>
+ *
+ * <p>With flag 1, layout 7 adds the four times of {@link ClientExpiry}, each as {@code u64}.
  *
  * @param maxProducersPerGroup the producers that one group stores; a further one evicts the longest-idle producer, or
  *     is refused if none is idle
@@ -49,10 +52,71 @@ public record MachineLimits(
         long maxProducerBytesPerTenant,
         int tickWorkCount,
         int maxSubscriptionsPerTenant,
-        int maxDedupeIdsPerTenant)
+        int maxDedupeIdsPerTenant,
+        ClientExpiry expiry)
         implements Payload {
     public static final MachineLimits DEFAULT =
             new MachineLimits(10_000, 7 * 86_400_000L, 10_000, 65_536, 131_072, 64, 16 << 20, 1_000, 10_000, 1_000_000);
+
+    /** With the default expiry. */
+    public MachineLimits(
+            int maxProducersPerGroup,
+            long producerExpiryMs,
+            int maxConsumersPerQueue,
+            int maxUnsettledRunsPerQueue,
+            int maxUnsettledRunsPerTenant,
+            int maxRejectedRangesPerProducer,
+            long maxProducerBytesPerTenant,
+            int tickWorkCount,
+            int maxSubscriptionsPerTenant,
+            int maxDedupeIdsPerTenant) {
+        this(
+                maxProducersPerGroup,
+                producerExpiryMs,
+                maxConsumersPerQueue,
+                maxUnsettledRunsPerQueue,
+                maxUnsettledRunsPerTenant,
+                maxRejectedRangesPerProducer,
+                maxProducerBytesPerTenant,
+                tickWorkCount,
+                maxSubscriptionsPerTenant,
+                maxDedupeIdsPerTenant,
+                ClientExpiry.DEFAULT);
+    }
+
+    public MachineLimits with(ClientExpiry newExpiry) {
+        return new MachineLimits(
+                maxProducersPerGroup,
+                producerExpiryMs,
+                maxConsumersPerQueue,
+                maxUnsettledRunsPerQueue,
+                maxUnsettledRunsPerTenant,
+                maxRejectedRangesPerProducer,
+                maxProducerBytesPerTenant,
+                tickWorkCount,
+                maxSubscriptionsPerTenant,
+                maxDedupeIdsPerTenant,
+                newExpiry);
+    }
+
+    /** Returns as much of these limits as a machine of that format version can have. */
+    public MachineLimits inVersion(int version) {
+        return FormatFeature.CLIENT_EXPIRY.isIn(version) || !hasExpiry() ? this : with(ClientExpiry.DEFAULT);
+    }
+
+    private boolean hasExpiry() {
+        return !expiry.equals(ClientExpiry.DEFAULT);
+    }
+
+    @Override
+    public int layout() {
+        return hasExpiry() ? FormatFeature.CLIENT_EXPIRY.since() : 1;
+    }
+
+    @Override
+    public int flags() {
+        return hasExpiry() ? 1 : 0;
+    }
 
     @Override
     public CommandType type() {
@@ -65,11 +129,18 @@ public record MachineLimits(
         out.i32(maxUnsettledRunsPerQueue).i32(maxUnsettledRunsPerTenant).i32(maxRejectedRangesPerProducer);
         out.i64(maxProducerBytesPerTenant).i32(tickWorkCount).i32(maxSubscriptionsPerTenant);
         out.i32(maxDedupeIdsPerTenant);
+        if (hasExpiry()) {
+            out.i64(expiry.transactionalIdMs()).i64(expiry.consumerGroupMs());
+            out.i64(expiry.sessionMs()).i64(expiry.subscriptionMs());
+        }
     }
 
     public static MachineLimits read(PayloadReader in) {
         MachineLimits limits = new MachineLimits(
                 in.i32(), in.i64(), in.i32(), in.i32(), in.i32(), in.i32(), in.i64(), in.i32(), in.i32(), in.i32());
+        if ((in.flags() & 1) != 0) {
+            limits = limits.with(new ClientExpiry(in.i64(), in.i64(), in.i64(), in.i64()));
+        }
         in.end();
         if (!limits.isValid()) {
             throw in.malformed("a limit below 1: " + limits);
@@ -80,6 +151,9 @@ public record MachineLimits(
     public static MachineLimits read(StateReader in) {
         MachineLimits limits = new MachineLimits(
                 in.i32(), in.i64(), in.i32(), in.i32(), in.i32(), in.i32(), in.i64(), in.i32(), in.i32(), in.i32());
+        if (in.has(FormatFeature.CLIENT_EXPIRY)) {
+            limits = limits.with(new ClientExpiry(in.varint(), in.varint(), in.varint(), in.varint()));
+        }
         if (!limits.isValid()) {
             throw new IllegalArgumentException("a limit below 1 in a snapshot: " + limits);
         }
@@ -97,6 +171,12 @@ public record MachineLimits(
         out.i32(tickWorkCount);
         out.i32(maxSubscriptionsPerTenant);
         out.i32(maxDedupeIdsPerTenant);
+        if (out.has(FormatFeature.CLIENT_EXPIRY)) {
+            out.varint(expiry.transactionalIdMs());
+            out.varint(expiry.consumerGroupMs());
+            out.varint(expiry.sessionMs());
+            out.varint(expiry.subscriptionMs());
+        }
     }
 
     private boolean isValid() {
@@ -109,6 +189,7 @@ public record MachineLimits(
                 && maxProducerBytesPerTenant > 0
                 && tickWorkCount > 0
                 && maxSubscriptionsPerTenant > 0
-                && maxDedupeIdsPerTenant > 0;
+                && maxDedupeIdsPerTenant > 0
+                && expiry.isValid();
     }
 }

@@ -30,6 +30,9 @@ public final class GroupCodec {
     /** The bit that is set if the group has deferred messages, or remembers their outcomes. */
     private static final int HAS_DEFERRED = 32;
 
+    /** The bit that is set if the group has {@link EvictionRecords}. */
+    private static final int HAS_EVICTION_RECORDS = 64;
+
     private GroupCodec() {}
 
     /** Writes the group into a snapshot of its shard. */
@@ -58,6 +61,7 @@ public final class GroupCodec {
     private static void writeCommonFields(GroupMachine group, StateWriter out) {
         Queues queues = group.queues();
         GroupTransactions transactions = group.transactions();
+        GroupEvictions evictions = new GroupEvictions(group);
         out.u8(group.form().wire());
         out.varint(group.controlIndex());
         out.string(group.name());
@@ -67,6 +71,7 @@ public final class GroupCodec {
                 | (transactions == null ? 0 : HAS_TRANSACTIONS)
                 | (group.linkCursors().isEmpty() ? 0 : HAS_LINK_CURSORS)
                 | (queues.deferred().isEmpty() ? 0 : HAS_DEFERRED)
+                | (evictions.hasRecords() ? HAS_EVICTION_RECORDS : 0)
                 | (group.producers().sequences.isEmpty() ? 0 : HAS_BATCH_HISTORIES));
         if (!queues.softDeleted().isEmpty()) {
             queues.softDeleted().write(out);
@@ -78,6 +83,9 @@ public final class GroupCodec {
         out.varint(group.quarantinedIndex());
         queues.write(out);
         group.producers().write(out);
+        if (evictions.hasRecords()) {
+            evictions.writeRecords(out);
+        }
         if (out.has(FormatFeature.OUTCOMES_ON_ARRIVAL)) {
             group.forwarded().write(out);
         }
@@ -116,6 +124,9 @@ public final class GroupCodec {
         group.restore((flags & DELETED) != 0, dueMs, quarantinedIndex);
         group.queues().read(in);
         group.producers().read(in, (flags & HAS_BATCH_HISTORIES) != 0);
+        if ((flags & HAS_EVICTION_RECORDS) != 0) {
+            new GroupEvictions(group).readRecords(in);
+        }
         if (in.has(FormatFeature.OUTCOMES_ON_ARRIVAL)) {
             group.forwarded().read(in);
         }

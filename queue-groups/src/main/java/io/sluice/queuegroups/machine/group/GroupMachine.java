@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DeleteQueueCommand;
+import io.sluice.queuegroups.api.command.EvictProducersCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteCommand;
 import io.sluice.queuegroups.api.command.SuspendGroupCommand;
 import io.sluice.queuegroups.machine.context.ChangeTracker;
@@ -289,6 +290,7 @@ public final class GroupMachine {
             case KEEP_DELETED -> softDelete(SoftDeleteCommand.read(command.payload()));
             case DELETE_GROUP -> delete(command);
             case SUSPEND_GROUP -> suspend(command);
+            case EVICT_PRODUCERS -> new GroupEvictions(this).apply(EvictProducersCommand.read(command.payload()));
             case TRANSACT, MARK, MARKED -> applyKafkaTransactionCommand(command);
             default -> handlers.apply(command, area, firstOrdinal, acks);
         }

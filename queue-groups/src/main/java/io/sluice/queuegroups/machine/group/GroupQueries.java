@@ -28,6 +28,7 @@ import io.sluice.queuegroups.machine.transaction.GroupTransactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,20 @@ public final class GroupQueries {
         return group == null || group.isSoftDeleted()
                 ? StateHeap.NONE
                 : group.footprint().heap();
+    }
+
+    /** Returns the evictable producer state of a group, or null if the group does not exist. */
+    public @Nullable GroupEvictions evictions(long groupId) {
+        GroupMachine group = groups.find(groupId);
+        return group == null ? null : new GroupEvictions(group);
+    }
+
+    /** Returns the evictable producer state of each group that accepts EVICT_PRODUCERS now. */
+    public List<GroupEvictions> evictable() {
+        return StreamSupport.stream(groups.readOnly().spliterator(), false)
+                .filter(group -> !group.deleted() && !group.isStopped())
+                .map(GroupEvictions::new)
+                .toList();
     }
 
     /** Returns one page of a survey (see {@link QueueSurveyor}), which is empty if the group does not exist. */

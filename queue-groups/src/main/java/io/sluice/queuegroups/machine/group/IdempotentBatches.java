@@ -80,7 +80,7 @@ final class IdempotentBatches {
         }
         queues.scheduler().touch(queue);
         Refused refused = checkQueue(queue, stamp, batch.newRuns(), entry);
-        refused = refused == null ? checkOrderAndFreeCapacity(sequences.find(queueId, stamp), stamp, count) : refused;
+        refused = refused == null ? checkOrderAndFreeCapacity(queueId, stamp, count) : refused;
         if (refused != null) {
             outcomes.reject(count, refused.code, refused.message);
             return;
@@ -140,11 +140,16 @@ final class IdempotentBatches {
     /**
      * Returns why the batch may not follow the producer's earlier ones, or null if it may. For a producer without a
      * history, it also frees capacity for one by evicting idle histories of the tenant, and refuses if that fails.
-     *
-     * @param history null if the stream has no record of the producer
      */
-    private @Nullable Refused checkOrderAndFreeCapacity(
-            @Nullable ProducerBatchHistory history, Stamp stamp, int count) {
+    private @Nullable Refused checkOrderAndFreeCapacity(long queueId, Stamp stamp, int count) {
+        ProducerBatchHistory history = sequences.find(queueId, stamp);
+        if (history == null && sequences.precedesEviction(queueId, stamp)) {
+            // After an error about the order, clients would send the batch again under a new epoch by themselves.
+            return new Refused(
+                    ErrorCode.FORBIDDEN,
+                    "the idle producer was evicted, and sequence " + stamp.sequence() + " of epoch " + stamp.epoch()
+                            + " may be stored already: send these records again only if a duplicate does no harm");
+        }
         if (history != null && stamp.epoch() < history.epoch) {
             return new Refused(
                     ErrorCode.ALREADY_EXISTS, "epoch " + history.epoch + " has replaced epoch " + stamp.epoch());

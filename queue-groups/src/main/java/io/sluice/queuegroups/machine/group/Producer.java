@@ -31,7 +31,7 @@ final class Producer {
             Comparator.comparingLong(Producer::lastUsedMs).thenComparing(Producer::name);
 
     /** An estimate of the heap of one producer, including its entries in the maps of {@link Producers}. */
-    private static final int BASE_BYTES = 420;
+    static final int BASE_BYTES = 420;
 
     private static final int RANGE_BYTES = 48;
 
@@ -85,6 +85,12 @@ final class Producer {
         }
         producer.disown(nowMs);
         return producer;
+    }
+
+    /** Continues after the last sequence number of an evicted producer, whose outcomes are lost. */
+    void continueAfter(long sequence) {
+        lastSequence = sequence;
+        outcomeFloor = sequence;
     }
 
     /** Returns the name of the API key that may open the producer; empty if any key may. */

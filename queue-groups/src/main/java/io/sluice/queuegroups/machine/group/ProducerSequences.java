@@ -12,21 +12,24 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.IdleProducers;
 import io.sluice.queuegroups.machine.store.Run;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a {@link ProducerBatchHistory} for each pair of stream and Kafka producer id in one group, for
  * {@link IdempotentBatches}.
  *
- * <p>A producer whose history was evicted can continue with a batch that {@linkplain Stamp#leads() leads} or has the
- * sequence number 0, but a retry of an earlier batch is then stored twice. So a history matters only while the producer
- * may retry a batch. A history expires after a day without a batch, or after {@code producerExpiryMs} if that is
- * shorter. It is evicted earlier if the tenant has many in the shard, or needs the heap. The histories of a deleted
- * stream are left to expire.
+ * <p>A producer without a history can continue with a batch that {@linkplain Stamp#leads() leads} or has the sequence
+ * number 0. So a history matters only while the producer may retry a batch. A history expires after a day without a
+ * batch, or after {@code producerExpiryMs} if that is shorter. It is evicted earlier if the tenant has many in the
+ * shard, or heap is short. It then leaves its epoch and next sequence number in {@link EvictionRecords}, so that a
+ * retry is refused. The histories of a deleted stream are left to expire.
  *
  * <p><em>Invariants:</em> the histories are in the order of their last use, least recent first, and the tenant's ledger
  * includes their size.
@@ -47,6 +50,8 @@ final class ProducerSequences implements IdleProducers {
     /** A history that has been idle for less than this is never evicted to free heap, although it may expire. */
     private static final long MIN_IDLE_MS = 60_000;
 
+    final EvictionRecords evicted;
+
     private final GroupContext context;
     private final BooleanSupplier isStopped;
     private Map<Key, ProducerBatchHistory> histories = new LinkedHashMap<>();
@@ -62,6 +67,13 @@ final class ProducerSequences implements IdleProducers {
                     ? Long.compare(producerId, other.producerId)
                     : Long.compare(queueId, other.queueId);
         }
+
+        byte[] identity() {
+            return ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(queueId)
+                    .putLong(producerId)
+                    .array();
+        }
     }
 
     /**
@@ -72,6 +84,7 @@ final class ProducerSequences implements IdleProducers {
     ProducerSequences(GroupContext context, BooleanSupplier isStopped) {
         this.context = context;
         this.isStopped = isStopped;
+        this.evicted = new EvictionRecords(context, this::expiryMs);
     }
 
     @Nullable
@@ -83,6 +96,17 @@ final class ProducerSequences implements IdleProducers {
     @Nullable
     ProducerBatchHistory find(long queueId, long producerId) {
         return histories.get(new Key(queueId, producerId));
+    }
+
+    /** Returns whether the stream has stored this batch or a later one, and has evicted the history since. */
+    boolean precedesEviction(long queueId, Stamp stamp) {
+        OptionalLong position = evicted.find(new Key(queueId, stamp.producerId()).identity());
+        if (position.isEmpty()) {
+            return false;
+        }
+        Stamp next = new Stamp(
+                stamp.producerId(), (int) (position.getAsLong() >> Integer.SIZE), (int) position.getAsLong(), false);
+        return stamp.epoch() < next.epoch() || next.follows(stamp);
     }
 
     /**
@@ -123,6 +147,7 @@ final class ProducerSequences implements IdleProducers {
         history.add(stamp.sequence(), count, digest, firstOffset, context.nowMs());
         histories.put(key, history);
         if (existing == null) {
+            evicted.take(key.identity());
             charge(1);
         }
     }
@@ -174,6 +199,21 @@ final class ProducerSequences implements IdleProducers {
     }
 
     @Override
+    public LongStream useTimesMs() {
+        return histories.values().stream().mapToLong(ProducerBatchHistory::lastUsedMs);
+    }
+
+    @Override
+    public int bytesEach() {
+        return HISTORY_BYTES;
+    }
+
+    @Override
+    public int idleCount() {
+        return histories.size();
+    }
+
+    @Override
     public long oldestUseMs() {
         return isEmpty() || isStopped.getAsBoolean() ? Run.NEVER : oldestMs();
     }
@@ -183,27 +223,44 @@ final class ProducerSequences implements IdleProducers {
         if (isEmpty()) {
             return false;
         }
-        context.beforeChange();
-        histories.remove(histories.keySet().iterator().next());
-        charge(-1);
+        Key key = histories.keySet().iterator().next();
+        ProducerBatchHistory oldest = removeOldest();
+        evicted.add(key.identity(), (long) oldest.epoch << Integer.SIZE | oldest.nextSequence(), oldest.lastUsedMs());
         return true;
     }
 
+    private ProducerBatchHistory removeOldest() {
+        context.beforeChange();
+        Iterator<ProducerBatchHistory> all = histories.values().iterator();
+        ProducerBatchHistory oldest = all.next();
+        all.remove();
+        charge(-1);
+        return oldest;
+    }
+
+    private long expiryMs() {
+        return Math.min(EXPIRY_MS, context.limits().producerExpiryMs());
+    }
+
+    private long historyDueMs() {
+        return isEmpty() ? Run.NEVER : oldestMs() + expiryMs();
+    }
+
     long nextDueMs() {
-        return isEmpty()
-                ? Run.NEVER
-                : oldestMs() + Math.min(EXPIRY_MS, context.limits().producerExpiryMs());
+        return Math.min(historyDueMs(), evicted.nextDueMs());
     }
 
     void tick(WorkBudget budget) {
-        while (nextDueMs() <= context.nowMs() && budget.take(1)) {
-            evictLongestIdle();
+        evicted.tick(budget);
+        while (historyDueMs() <= context.nowMs() && budget.take(1)) {
+            removeOldest();
         }
     }
 
     void clear() {
         int count = histories.size();
         histories.clear();
+        evicted.clear();
         charge(-count);
     }
 

@@ -14,6 +14,7 @@ import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.IdleProducers;
 import io.sluice.queuegroups.machine.store.Run;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A producer that no connection has open is <em>idle</em>, and expires after a period of machine time. If a new
  * producer needs the capacity, the one that has been idle for longest is evicted earlier, even from another group of
- * the tenant. Either way its sequence numbers are lost, and its name starts over. An open producer is never evicted,
- * because its client would then find a gap in its sequence numbers.
+ * the tenant. The leader also evicts idle producers when a node's heap is short. The name of an expired producer starts
+ * over. An evicted producer leaves its last sequence number in {@link EvictionRecords} and continues after it, but its
+ * outcomes are lost. An open producer is never evicted, because its client would then find a gap in its sequence
+ * numbers.
  *
  * <p>The <em>batch histories</em> of Kafka's producers are separate state; see {@link ProducerSequences}.
  *
@@ -43,6 +47,7 @@ final class Producers implements IdleProducers {
     private static final int LONG_IDLE_MS = 60_000;
 
     final ProducerSequences sequences;
+    final EvictionRecords evicted;
 
     private final GroupContext context;
     private final Map<String, Producer> byName = new LinkedHashMap<>();
@@ -61,6 +66,7 @@ final class Producers implements IdleProducers {
         this.context = context;
         this.isStopped = isStopped;
         this.sequences = new ProducerSequences(context, isStopped);
+        this.evicted = new EvictionRecords(context, () -> context.limits().producerExpiryMs());
     }
 
     /** Returns the producer of which the client is the owner or the fenced previous owner, or null if there is none. */
@@ -125,13 +131,25 @@ final class Producers implements IdleProducers {
                 held.clearFencedOwner();
                 byClient.remove(client);
             }
-            Producer producer = existing == null ? add(new Producer(name, keyName)) : existing;
+            Producer producer = existing == null ? add(create(name, keyName)) : existing;
             resize(producer, () -> producer.setKeyName(keyName));
             // A repeated request means that the response was lost, or that the request arrived twice. A new epoch would
             // then fence the messages that the client is already publishing.
             boolean repeated = client.equals(producer.owner());
             assignOwner(producer, client, repeated ? producer.epoch() : epochs.getAsInt());
         }
+    }
+
+    private Producer create(String name, String keyName) {
+        Producer producer = new Producer(name, keyName);
+        if (!name.startsWith(OpenProducerCommand.ANONYMOUS)) {
+            evicted.take(identity(name)).ifPresent(producer::continueAfter);
+        }
+        return producer;
+    }
+
+    private static byte[] identity(String name) {
+        return name.getBytes(StandardCharsets.UTF_8);
     }
 
     private void refuse(ClientKey client, ErrorCode code, String message) {
@@ -267,6 +285,7 @@ final class Producers implements IdleProducers {
     /** Removes all producers and batch histories, when the group is deleted or has moved. */
     void clear() {
         sequences.clear();
+        evicted.clear();
         List.copyOf(byName.values()).forEach(this::remove);
     }
 
@@ -318,6 +337,21 @@ final class Producers implements IdleProducers {
     }
 
     @Override
+    public LongStream useTimesMs() {
+        return idle.stream().mapToLong(Producer::lastUsedMs);
+    }
+
+    @Override
+    public int bytesEach() {
+        return Producer.BASE_BYTES;
+    }
+
+    @Override
+    public int idleCount() {
+        return idle.size();
+    }
+
+    @Override
     public long oldestUseMs() {
         return idle.isEmpty() || isStopped.getAsBoolean()
                 ? Run.NEVER
@@ -330,7 +364,9 @@ final class Producers implements IdleProducers {
             return false;
         }
         context.beforeChange();
-        remove(idle.first());
+        Producer oldest = idle.first();
+        evicted.add(identity(oldest.name()), oldest.lastSequence(), oldest.lastUsedMs());
+        remove(oldest);
         return true;
     }
 
@@ -346,13 +382,15 @@ final class Producers implements IdleProducers {
     /** Removes expired batch histories and idle producers. */
     void tick(WorkBudget budget) {
         sequences.tick(budget);
+        evicted.tick(budget);
         while (idleDueMs() <= context.nowMs() && budget.take(1)) {
-            evictLongestIdle();
+            context.beforeChange();
+            remove(idle.first());
         }
     }
 
     long nextDueMs() {
-        return Math.min(idleDueMs(), sequences.nextDueMs());
+        return Math.min(Math.min(idleDueMs(), evicted.nextDueMs()), sequences.nextDueMs());
     }
 
     private long idleDueMs() {

@@ -10,6 +10,7 @@ import io.sluice.queuegroups.api.command.LinkStep;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PublishCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
+import io.sluice.queuegroups.machine.context.Advice;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
@@ -248,7 +249,8 @@ final class PublishCommands {
         long next = first;
         long floor = Math.min(last, producer.outcomeFloor());
         if (next <= floor) {
-            String forgotten = "sent before; whether the message was stored is no longer recorded";
+            String forgotten = Advice.OUTCOME_LOST.after(
+                    "sent before; whether the message was stored is no longer recorded", context.shard());
             producers.sendOutcomes(
                     client,
                     producer,

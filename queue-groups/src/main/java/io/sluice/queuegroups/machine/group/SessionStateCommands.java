@@ -8,6 +8,7 @@ import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.EndSessionStateCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
+import io.sluice.queuegroups.machine.context.Advice;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.entry.CommandReader;
@@ -49,7 +50,8 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
                 return;
             }
             sessionState = takeOver(claim);
-            sessionState.expiryMs = claim.clientId().isEmpty() ? 0 : claim.expiryMs();
+            sessionState.expiryMs =
+                    claim.clientId().isEmpty() ? 0 : sessionStates.grantedExpiryMs(sessionState, claim.expiryMs());
             sessionStates.attach(
                     sessionState, client, sessionStates.wills().of(claim, command.entry(), area, firstOrdinal));
             deleteDueQueues();
@@ -72,7 +74,10 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
             context.fail(
                     command,
                     ErrorCode.QUOTA_EXCEEDED,
-                    "a queue group has at most " + MAX_COUNT + " presences: delete sessions, or let them expire");
+                    Advice.DELETE_SESSIONS.after(
+                            "a queue group has at most " + MAX_COUNT
+                                    + " presences: delete sessions, or let them expire",
+                            context.shard()));
         } else if (claim.willCount() > 0 && !context.shard().hasOverdraft()) {
             context.fail(
                     command,
@@ -81,7 +86,7 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
         } else if (existing == null
                 && lacksMemory(command)
                 && (claim.expiryMs() > 0 || !context.shard().hasOverdraft())) {
-            context.fail(command, ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
+            context.fail(command, ErrorCode.QUOTA_EXCEEDED, Advice.DELETE_SESSIONS.after(NO_MEMORY, context.shard()));
         } else {
             return true;
         }
@@ -144,7 +149,7 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
                 ? onlyDeliveries || sessionState.fits(change.state(), SMALL_STATE_BYTES)
                 : !sessionState.wouldGrow(change.state());
         String problem = lacksMemory(command) && !exempt
-                ? NO_MEMORY
+                ? Advice.DELETE_SESSIONS.after(NO_MEMORY, context.shard())
                 : sessionState.limitViolation(change.state(), context.shard());
         if (problem == null) {
             sessionStates.set(sessionState, change.state());
@@ -153,7 +158,7 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
             context.fail(command, ErrorCode.TOO_LARGE, problem);
         }
         if (change.expiryMs() >= 0 && !sessionState.clientId.isEmpty()) {
-            sessionState.expiryMs = change.expiryMs();
+            sessionState.expiryMs = sessionStates.grantedExpiryMs(sessionState, change.expiryMs());
         }
         if (change.dropWill()) {
             sessionStates.dropWill(sessionState);

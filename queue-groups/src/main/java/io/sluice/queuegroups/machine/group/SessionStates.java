@@ -261,6 +261,22 @@ public final class SessionStates {
         byClient.keySet().stream().filter(lost).toList().forEach(client -> detach(sessionStates.get(idOf(client))));
     }
 
+    long grantedExpiryMs(SessionState sessionState, long requestedMs) {
+        return context.limits().expiry().granted(sessionState.isConsumerGroup(), requestedMs);
+    }
+
+    /** Applies changed limits to the expiry of each session state. The time that it has been idle already counts. */
+    public void applyExpiryLimits() {
+        for (SessionState each : sessionStates.readOnly()) {
+            long grantedMs = grantedExpiryMs(each, each.expiryMs);
+            if (grantedMs != each.expiryMs) {
+                sessionStates.beforeChange(each.id);
+                each.expiryMs = grantedMs;
+                due.set(each.id, each.dueMs());
+            }
+        }
+    }
+
     void forEachOrigin(LongConsumer visitor) {
         byClient.keySet().forEach(client -> visitor.accept(client.origin()));
     }

@@ -18,6 +18,7 @@ import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.IdleProducers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public final class GroupTransactions {
     public GroupTransactions(GroupContext context, UncommittedRecords streams, OffsetStage offsets) {
         this.branches = new TransactionBranches(streams);
         this.markers = new MarkerOutboxes(context, branches);
-        this.rows = new TransactionRows(context.idleClock());
+        this.rows = new TransactionRows(context);
         this.coordinator = new TransactionCoordinator(context, rows, markers, offsets, throttleClock);
     }
 
@@ -129,6 +130,16 @@ public final class GroupTransactions {
             }
             coordinator.confirmMarkers(head.arrivedAt(toGroupId));
         }
+    }
+
+    /** Returns the transactional ids that may be evicted. */
+    public IdleProducers idleIds() {
+        return rows;
+    }
+
+    /** Returns how many transactional ids were evicted since the last call. */
+    public long takeEvictedCount() {
+        return rows.takeEvictedCount();
     }
 
     public StateHeap heap() {

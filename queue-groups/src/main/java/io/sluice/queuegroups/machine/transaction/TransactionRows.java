@@ -2,6 +2,7 @@ package io.sluice.queuegroups.machine.transaction;
 
 import io.sluice.queuegroups.api.transaction.TransactionPage;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.IdleClock;
 import io.sluice.queuegroups.machine.state.Check;
 import io.sluice.queuegroups.machine.state.DueTimes;
@@ -9,6 +10,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.StateReader;
 import io.sluice.queuegroups.machine.state.StateWriter;
 import io.sluice.queuegroups.machine.state.WorkBudget;
+import io.sluice.queuegroups.machine.store.IdleProducers;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * It indexes the rows by name, timeout and expiry, and limits their number. A row is <em>finished</em> if it has
  * neither an open transaction nor waiting markers; only such a row expires or is evicted.
  */
-final class TransactionRows {
+final class TransactionRows implements IdleProducers {
     static final int MAX_COUNT = 20_000;
 
-    private static final long EXPIRY_MS = TransactionStep.ID_EXPIRY_MS;
+    private static final int TYPICAL_ROW_BYTES = 700;
+
+    /** More than a leader evicts at once. */
+    private static final int MAX_OFFERED_COUNT = 1_000;
 
     /**
      * A full table evicts only rows whose transactions ended at least this long ago. A lack of heap may be brief, so
@@ -34,6 +40,7 @@ final class TransactionRows {
      */
     private static final long MIN_EVICTION_AGE_MS = 60_000;
 
+    private final GroupContext context;
     private final IdleClock clock;
     private final StateMap<TransactionRow> byId = new StateMap<>();
     private final TreeMap<String, Long> byName = new TreeMap<>();
@@ -42,7 +49,7 @@ final class TransactionRows {
     private final DueTimes timeouts = new DueTimes();
 
     /**
-     * The expiry times of the finished rows that had at most one transaction in their epoch. The other finished rows
+     * The last uses of the finished rows that had at most one transaction in their epoch. The other finished rows
      * are in {@link #usedOften}, and an eviction takes from the larger of the two. Flink takes a new id for each
      * transaction, and would otherwise evict the ids of quiet producers first.
      */
@@ -54,8 +61,12 @@ final class TransactionRows {
     private long lastId;
     private long heapBytes;
 
-    TransactionRows(IdleClock clock) {
-        this.clock = clock;
+    /** The evictions since this count was last taken. It is not replicated state. */
+    private long evictedCount;
+
+    TransactionRows(GroupContext context) {
+        this.context = context;
+        this.clock = context.idleClock();
     }
 
     /** Returns the row of a transactional id, or null if the id is unknown or has expired. */
@@ -109,9 +120,9 @@ final class TransactionRows {
     @Nullable
     TransactionRow create(String name, boolean lacksHeap) {
         if ((lacksHeap || byId.size() >= MAX_COUNT)
-                && !expireFirst(
+                && !evictFirst(
                         usedOnce.size() >= usedOften.size() ? usedOnce : usedOften,
-                        EXPIRY_MS - (lacksHeap ? TransactionStep.MAX_TIMEOUT_MS : MIN_EVICTION_AGE_MS))) {
+                        lacksHeap ? TransactionStep.MAX_TIMEOUT_MS : MIN_EVICTION_AGE_MS)) {
             return null;
         }
         return add(new TransactionRow(++lastId, name));
@@ -135,28 +146,67 @@ final class TransactionRows {
         heapBytes -= row.countedBytes;
         row.countedBytes = row.heapBytes();
         heapBytes += row.countedBytes;
-        long expiryMs = row.isUnfinished() ? DueTimes.NEVER : row.phaseStartMs + EXPIRY_MS;
+        long usedMs = row.isUnfinished() ? DueTimes.NEVER : row.phaseStartMs;
         timeouts.set(row.id, row.isOpen() ? row.deadlineMs() : DueTimes.NEVER);
-        usedOnce.set(row.id, row.number <= 1 ? expiryMs : DueTimes.NEVER);
-        usedOften.set(row.id, row.number > 1 ? expiryMs : DueTimes.NEVER);
+        usedOnce.set(row.id, row.number <= 1 ? usedMs : DueTimes.NEVER);
+        usedOften.set(row.id, row.number > 1 ? usedMs : DueTimes.NEVER);
     }
 
-    /** Removes the row that expires first. Returns false if none expires within the given time. */
-    private boolean expireFirst(DueTimes expiries, long withinMs) {
-        LongArrayList ids = expiries.dueBy(clock.nowMs() + withinMs, 1);
+    /** Offers only the rows of {@link #usedOnce}. The others are likely to belong to producers that still run. */
+    @Override
+    public LongStream useTimesMs() {
+        return LongStream.of(usedOnce.dueBy(clock.nowMs(), MAX_OFFERED_COUNT).toLongArray())
+                .map(id -> clock.machineMs(usedOnce.dueMs(id)));
+    }
+
+    @Override
+    public int bytesEach() {
+        return TYPICAL_ROW_BYTES;
+    }
+
+    @Override
+    public int idleCount() {
+        return usedOnce.size();
+    }
+
+    @Override
+    public long oldestUseMs() {
+        return clock.machineMs(usedOnce.nextMs());
+    }
+
+    @Override
+    public boolean evictLongestIdle() {
+        return evictFirst(usedOnce, 0);
+    }
+
+    private boolean evictFirst(DueTimes uses, long idleMs) {
+        boolean evicted = removeFirst(uses, idleMs);
+        evictedCount += evicted ? 1 : 0;
+        return evicted;
+    }
+
+    long takeEvictedCount() {
+        long taken = evictedCount;
+        evictedCount = 0;
+        return taken;
+    }
+
+    /** Removes the longest-idle row. Returns false if none has been idle for the given time. */
+    private boolean removeFirst(DueTimes uses, long idleMs) {
+        LongArrayList ids = uses.dueBy(clock.nowMs() - idleMs, 1);
         ids.forEach(id -> {
             TransactionRow row = Objects.requireNonNull(byId.remove(id));
             byName.remove(row.name);
-            expiries.set(id, DueTimes.NEVER);
+            uses.set(id, DueTimes.NEVER);
             heapBytes -= row.countedBytes;
         });
         return !ids.isEmpty();
     }
 
     void expire(WorkBudget budget) {
-        for (DueTimes expiries : List.of(usedOnce, usedOften)) {
-            while (expiries.nextMs() <= clock.nowMs() && budget.take(1)) {
-                expireFirst(expiries, 0);
+        for (DueTimes uses : List.of(usedOnce, usedOften)) {
+            while (uses.nextMs() <= clock.nowMs() - expiryMs() && budget.take(1)) {
+                removeFirst(uses, expiryMs());
             }
         }
     }
@@ -170,7 +220,12 @@ final class TransactionRows {
     }
 
     long nextDueMs() {
-        return clock.dueMs(Math.min(timeouts.nextMs(), Math.min(usedOnce.nextMs(), usedOften.nextMs())));
+        long usedMs = Math.min(usedOnce.nextMs(), usedOften.nextMs());
+        return clock.dueMs(Math.min(timeouts.nextMs(), usedMs == DueTimes.NEVER ? usedMs : usedMs + expiryMs()));
+    }
+
+    private long expiryMs() {
+        return context.limits().expiry().transactionalIdMs();
     }
 
     long heapBytes() {

@@ -61,6 +61,10 @@ public final class Intake {
         return heap;
     }
 
+    ProducerEvictions newEvictions() {
+        return new ProducerEvictions(stats.heap(), stats.evictable());
+    }
+
     /** Records this node's free disk space, and whether too few of the other replicas have space. */
     void disks(long freeBytes, boolean tooFewHaveRoom) {
         if (freeBytes < bounds.reserveBytes()) {

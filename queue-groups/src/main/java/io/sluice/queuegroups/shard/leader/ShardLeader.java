@@ -61,6 +61,8 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private final Reconciliation<List<ShardCommand>> pauses;
     private final ShardStats stats;
     private final LongSupplier clockMs;
+    private final ProducerEvictions evictable;
+    private final Reconciliation<List<ShardCommand>> evictions;
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
@@ -69,6 +71,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private boolean counting;
     private long grantedAtCount = -1;
     private int uncheckedSteps;
+    private long evictedAtCount = -1;
     private boolean limitsProposed;
     private long leadingSinceNs = System.nanoTime();
 
@@ -119,6 +122,13 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         this.stats = parts.stats();
         this.clockMs = clock;
         this.pauses = new Reconciliation<>("paused work", this, parts.steadyMs(), this::duePauses, due -> due);
+        this.evictable = intake.newEvictions();
+        this.evictions = new Reconciliation<>(
+                "evictions of producers",
+                this,
+                parts.steadyMs(),
+                () -> recovery.look().compose(counted -> ask(state -> evictable.due(state, clock.getAsLong()))),
+                this::continueEvicting);
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
@@ -202,6 +212,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         if (!stats.growing().isEmpty()) {
             pauses.request();
         }
+        evictIfCrowded();
         if (leads()) {
             walks.walkIfDue();
         }
@@ -238,6 +249,25 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
             uncheckedSteps = 0;
             pauses.request();
         }
+    }
+
+    private void evictIfCrowded() {
+        if (!leads()) {
+            evictable.withdraw();
+        } else if (evictable.isNeeded()) {
+            evictions.markDue();
+        }
+        evictions.poll();
+    }
+
+    /** Lets the next round follow at once, unless nothing was applied since the last one. */
+    private List<ShardCommand> continueEvicting(List<ShardCommand> due) {
+        long changeCount = machine.changeCount();
+        if (!due.isEmpty() && changeCount != evictedAtCount) {
+            evictedAtCount = changeCount;
+            evictions.request();
+        }
+        return due;
     }
 
     /** One count at a time, and a pause after it: it holds the machine. */
@@ -340,6 +370,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         closing = true;
         ticker.stop();
         intake.heap().close();
+        evictable.close();
     }
 
     public boolean isIdle() {

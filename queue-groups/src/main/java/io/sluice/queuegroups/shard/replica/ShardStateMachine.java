@@ -339,7 +339,7 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     private boolean wantsLimits(ShardMachine of) {
-        return !of.limits().equals(limits);
+        return !of.limits().equals(limits.inVersion(of.machineVersion()));
     }
 
     /**
@@ -348,7 +348,7 @@ public final class ShardStateMachine implements LogStateMachine {
      */
     @Nullable
     public ShardCommand limitsToSet() {
-        return wantsLimits ? limits.forShard() : null;
+        return wantsLimits ? limits.inVersion(machineVersion).forShard() : null;
     }
 
     @Override

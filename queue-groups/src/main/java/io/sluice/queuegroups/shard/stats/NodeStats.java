@@ -32,6 +32,9 @@ public final class NodeStats {
     private final QueueTraffic traffic;
     private final SubscriptionLags lags;
     private final StuckItems stuck;
+    private final EvictableState evictable = new EvictableState();
+    private final Meters.Counter evicted;
+    private final Meters.Counter forgotten;
     private final Set<Long> changed = ConcurrentHashMap.newKeySet();
     /** Tenants whose gauges say that they hold something. */
     private final Set<Long> shown = ConcurrentHashMap.newKeySet();
@@ -46,6 +49,10 @@ public final class NodeStats {
         this.stuck = new StuckItems(tenants, meters.events());
         this.traffic = new QueueTraffic(() -> System.nanoTime() / 1_000_000, stuck::queues);
         this.lags = new SubscriptionLags(stuck::subscriptions);
+        this.evicted = meters.counter(
+                "sluice_evicted_producers_total", "Idle producers that were evicted before they expired");
+        this.forgotten = meters.counter(
+                "sluice_forgotten_producers_total", "Evicted producers whose retries are no longer recognised");
         stuck.show(meters);
         traffic.show(meters);
         lags.show(meters);
@@ -70,6 +77,15 @@ public final class NodeStats {
     /** Of all shards that this node holds, leading or not. */
     public HeapAccount heap() {
         return heap;
+    }
+
+    public EvictableState evictable() {
+        return evictable;
+    }
+
+    void evicted(long evictedCount, long forgottenCount) {
+        evicted.add(evictedCount);
+        forgotten.add(forgottenCount);
     }
 
     public TenantCensus census() {

@@ -12,6 +12,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
+import io.sluice.queuegroups.machine.group.GroupEvictions;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import io.sluice.queuegroups.machine.state.StateHeap;
@@ -65,6 +66,8 @@ public final class ShardStats implements ChangeVisitor {
 
     /** The tenant of each quarantined group. */
     private final Long2LongOpenHashMap quarantined = new Long2LongOpenHashMap();
+    /** The heap of the records of evicted producers, by group. */
+    private final Long2LongOpenHashMap recordBytes = new Long2LongOpenHashMap();
     /** By tenant. */
     private final Long2ObjectOpenHashMap<SoftDeletedUsage> kept = new Long2ObjectOpenHashMap<>();
     /** What they dropped before their deletion must not be counted again when they return. */
@@ -191,6 +194,12 @@ public final class ShardStats implements ChangeVisitor {
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, SoftDeletedUsage.NONE));
         keptQueues.clear();
+        node.heap()
+                .charge(
+                        HeapAccount.EVICTED,
+                        HeapUse.PRODUCERS,
+                        -recordBytes.values().longStream().sum());
+        recordBytes.clear();
         liveBytes.set(0);
         counts = false;
     }
@@ -355,9 +364,23 @@ public final class ShardStats implements ChangeVisitor {
         if (counts && unroutedCount > 0) {
             dropped.unrouted(machine(), tenantId, groupId, unroutedCount);
         }
+        noteEvictions(groupId);
         dropped.lookForQuarantine(machine(), groupId);
         if (machine().groups().tenantOf(groupId) == 0) {
             groupGone.accept(groupId);
+        }
+    }
+
+    /** Every replica takes the counts, so that a new leader finds nothing old. */
+    private void noteEvictions(long groupId) {
+        GroupEvictions evictions = machine().groups().evictions(groupId);
+        long bytes = evictions == null ? 0 : evictions.recordBytes();
+        long before = bytes == 0 ? recordBytes.remove(groupId) : recordBytes.put(groupId, bytes);
+        node.heap().charge(HeapAccount.EVICTED, HeapUse.PRODUCERS, bytes - before);
+        long evictedCount = evictions == null ? 0 : evictions.takeEvictedCount();
+        long forgottenCount = evictions == null ? 0 : evictions.takeForgottenCount();
+        if (counts && evictedCount + forgottenCount > 0) {
+            node.evicted(evictedCount, forgottenCount);
         }
     }
 

@@ -38,6 +38,7 @@ import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
 import io.sluice.queuegroups.api.command.SettleCommand.Settlement;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
 import io.sluice.queuegroups.machine.CommandCheck;
+import io.sluice.queuegroups.machine.context.ClientExpiry;
 import io.sluice.queuegroups.machine.context.MachineLimits;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -251,6 +252,7 @@ class CommandLayoutsTest {
                 DeclareCommand.deletion("q").forGroup(1, 2).withOtherShardCounts(new TenantCounts(1, 2, 3, 4)),
                 new TickCommand().forShard(),
                 new FanOutCommand().forGroup(1, 2),
+                limits.with(new ClientExpiry(11, 12, 13, 14)).forShard(),
                 limits.forShard())) {
             ByteBuffer bytes = ByteBuffer.allocate(command.sizeBytes());
             command.writeTo(bytes);
@@ -344,6 +346,16 @@ class CommandLayoutsTest {
         eachPayloadReadsWhatItWrites(new PauseWorkCommand(1, true));
     }
 
+    @Test
+    void theCommandThatEvictsProducersReadsWhatItWrites() throws ReflectiveOperationException {
+        assertThat(evicting().layout()).isEqualTo(7);
+        eachPayloadReadsWhatItWrites(evicting());
+    }
+
+    private static Payload evicting() {
+        return new EvictProducersCommand(EvictProducersCommand.Kind.HISTORY_RECORDS, 2, 3);
+    }
+
     static Stream<Payload> ofDeferredMessages() {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, MessageFormat.HAS_DEFERRAL));
         return Stream.of(
@@ -429,6 +441,7 @@ class CommandLayoutsTest {
                         ofAddedPartitions(),
                         ofLinks(),
                         ofModes(),
+                        Stream.of(evicting()),
                         ofDeferredMessages(),
                         Stream.<Payload>of(new PauseWorkCommand(1, true)),
                         Stream.<Payload>of(keepingASubscription(), new GatewaySilentCommand(1, 1, true)))

@@ -79,6 +79,7 @@ final class CommandHeapTest {
                 "A group has one cursor for each slot of a link and partition. StateHeapTest measures them.";
             case SETTLE, SETTLE_RECEIPTS, DETACH_CONSUMER, ATTACH_CONSUMER, TIME_OUT, GATEWAY_LOST, TICK, FAN_OUT ->
                 "It delivers or returns stored messages, within UnsettledRunLimit. StateHeapTest measures those.";
+            case EVICT_PRODUCERS -> "It replaces producers by smaller records, which ProducerEvictions limits.";
             case GATEWAY_SILENT -> "It moves waiting pull receives between two lists.";
             case REDRIVE, PICK_MESSAGES, RELOCATE, SORT_LANES, DROP ->
                 "It moves or drops messages that a PUBLISH was charged for.";

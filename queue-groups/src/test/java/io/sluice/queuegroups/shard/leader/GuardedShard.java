@@ -68,6 +68,8 @@ final class GuardedShard {
     /** False lets commands come in a burst, between two counts. */
     boolean counts = true;
 
+    long nowMs = 1_000_000;
+
     private final ShardStats stats;
     private final ByteBuffer scratch = ByteBuffer.allocate(1 << 18);
     private long index;
@@ -143,7 +145,7 @@ final class GuardedShard {
         ShardEntryWriter writer = new ShardEntryWriter(scratch.clear());
         assertThat(writer.tryAdd(command)).isTrue();
         effects.clear();
-        machine.apply(++index, writer.finish(1_000_000), (group, origin, effect) -> effects.add(effect));
+        machine.apply(++index, writer.finish(nowMs), (group, origin, effect) -> effects.add(effect));
         for (Effect effect : effects) {
             if (effect instanceof ShardEvent.Failed
                     || effect instanceof ShardEvent.Rejected && command.type() == CommandType.PUBLISH

@@ -77,6 +77,9 @@ final class LeaderHarness implements AutoCloseable {
     /** The clock by which gateways are silent. */
     final AtomicLong steadyMs = new AtomicLong(1_000_000);
 
+    /** How far the log's clock is ahead of the real one. */
+    final AtomicLong aheadMs = new AtomicLong();
+
     final Disconnects disconnects = new Disconnects(steadyMs::get, 10_000);
     final BlockingQueue<EventBatch> batches = new LinkedBlockingQueue<>();
     /** The time that each command seems to take. */
@@ -92,7 +95,7 @@ final class LeaderHarness implements AutoCloseable {
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());
-        LogClock clock = new LogClock("shard-0", System::currentTimeMillis, System::nanoTime);
+        LogClock clock = new LogClock("shard-0", () -> System.currentTimeMillis() + aheadMs.get(), System::nanoTime);
         machine = new ShardStateMachine(
                 MachineLimits.DEFAULT, clock, () -> applyClockNs.addAndGet(applyNs), applyClockNs::get);
         machine.attach(new Gatherer(), new Nobody());

@@ -6,6 +6,8 @@ import static io.sluice.queuegroups.shard.leader.LeaderHarness.QUEUE;
 import static io.sluice.queuegroups.shard.leader.LeaderHarness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.config.HeapAccount;
+import io.sluice.config.HeapUse;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.ConsumerAsk;
@@ -13,11 +15,14 @@ import io.sluice.queuegroups.api.Effect;
 import io.sluice.queuegroups.api.Origin;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
+import io.sluice.queuegroups.api.command.CloseProducerCommand;
 import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
+import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.ReceiveCommand;
+import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 import io.sluice.queuegroups.api.command.SubscribeCommand;
 import io.sluice.queuegroups.bus.EventBatch;
 import io.sluice.queuegroups.machine.MachineProbe;
@@ -237,6 +242,23 @@ class RecoveryTest {
         shard.log.refuse(1);
         shard.passAlive(2_000);
         assertThat(grantedRuns()).isZero();
+    }
+
+    @Test
+    void aCrowdedLeaderEvictsAnIdleProducerAndThenLogsNothing() throws Exception {
+        shard.send(new RaiseVersionCommand(FormatVersion.NEWEST).forShard());
+        shard.send(new OpenProducerCommand("once", "key").from(TENANT, GROUP, ORIGIN.pack(), 77));
+        int epoch = shard.next(ShardEvent.ProducerOpened.class).epoch();
+        shard.send(
+                new SkipSequencesCommand(epoch, 1, 1, ErrorCode.THROTTLED, "").from(TENANT, GROUP, ORIGIN.pack(), 77),
+                new CloseProducerCommand(false).from(TENANT, GROUP, ORIGIN.pack(), 77));
+        shard.awaitIdle();
+        shard.aheadMs.set(ProducerEvictions.MIN_IDLE_MS);
+        shard.account.charge(TENANT, HeapUse.BACKLOG, shard.account.capacityBytes());
+        shard.log.refuse(1);
+        shard.passAlive(2 * Reconciliation.PERIOD_MS);
+        assertThat(shard.logged().stream().flatMap(List::stream)).containsOnlyOnce("EVICT_PRODUCERS");
+        assertThat(shard.account.heldBytes(HeapAccount.EVICTED)).isPositive();
     }
 
     private long grantedRuns() {

@@ -9,6 +9,7 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.machine.context.Advice;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.util.function.BiConsumer;
@@ -223,9 +224,14 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
                         && subscriptions.weightedCount() - (subscriptions.isGrowing() ? 1 : 0) >= max) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
-                    "the tenant has the " + max + " subscriptions that it may have (groups.maxSubscriptionsPerTenant)");
+                    Advice.DELETE_SUBSCRIPTIONS.after(
+                            "the tenant has the " + max
+                                    + " subscriptions that it may have (groups.maxSubscriptionsPerTenant)",
+                            parts.context().shard()));
         } else if (parts.context().shard().isOverLimit()) {
-            refuse.accept(ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
+            refuse.accept(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    Advice.DELETE_SUBSCRIPTIONS.after(NO_MEMORY, parts.context().shard()));
         } else {
             return true;
         }
@@ -254,7 +260,9 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
                             : "the queue has form " + form
                                     + ": name a durable subscription, or set defaultSubscription");
         } else if (found != null && !hasMemoryToPull(found)) {
-            refuse.accept(ErrorCode.QUOTA_EXCEEDED, NO_MEMORY);
+            refuse.accept(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    Advice.DELETE_SUBSCRIPTIONS.after(NO_MEMORY, parts.context().shard()));
         } else if (spec.hasFilterOrOptions()
                 || found != null && found.mode != SubscriptionMode.DEFAULT && !found.isAccessibleTo("")) {
             TopicSubscription joined = join(spec.withDurable(true), "", refuse);
@@ -291,6 +299,7 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
             SubscriptionModes.set(subscription, spec.mode());
         }
         subscription.markUsed(spec.expireAfterMs());
+        new DefaultExpiry(subscriptions, parts).applyTo(subscription);
         subscriptions.scheduleExpiry(subscription);
         subscriptions.holds().update(subscription);
         return subscription;

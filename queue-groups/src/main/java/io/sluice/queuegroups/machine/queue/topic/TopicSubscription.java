@@ -89,7 +89,7 @@ public final class TopicSubscription implements RedriveTarget {
     private boolean paused;
 
     /** How long the subscription may be unused before it expires; 0 for no limit. */
-    private long expireAfterMs;
+    long expireAfterMs;
 
     /** Until this idle-clock time, the subscription counts as used by a client that its node disconnected; or 0. */
     private long awaitedUntilMs;

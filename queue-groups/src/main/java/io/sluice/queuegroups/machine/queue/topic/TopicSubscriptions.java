@@ -124,6 +124,10 @@ public final class TopicSubscriptions {
         return new RetentionHolds(this, lists, dueTimes);
     }
 
+    public DefaultExpiry defaultExpiry() {
+        return new DefaultExpiry(this, parts);
+    }
+
     boolean hasName(String name) {
         return byName.containsKey(name);
     }
