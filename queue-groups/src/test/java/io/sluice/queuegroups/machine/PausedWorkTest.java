@@ -103,6 +103,19 @@ class PausedWorkTest {
     }
 
     @Test
+    void aPublishDoesNotDeadLetterAConsolidatedExcessAtOnce() {
+        consolidate();
+        begin(BackgroundWork.Kind.SHRINKING);
+        long readyCount = h.stats(QUEUE).ready();
+        h.apply(Harness.publish(3, h.openProducer(3), 1, false, QUEUE, Harness.plain(COUNT + 1, 1)));
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(readyCount + 1);
+
+        tickWhileDue();
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(1);
+        assertThat(h.stats(OTHER).ready()).isEqualTo(COUNT);
+    }
+
+    @Test
     void aRedriveOfMessagesThatAreInTheHeapAlreadyDoesNotPause() {
         pause(true);
         begin(BackgroundWork.Kind.REDRIVE);

@@ -109,11 +109,17 @@ final class CommandHandlers {
             case HOLD_EXPIRY -> new ExpiryHolds(context, queues).apply(HoldExpiryCommand.read(command.payload()));
             case FORWARD -> queueCommands.forward(command, area, firstOrdinal);
             case FORWARDED -> applyForwarded(ForwardedCommand.read(command.payload()));
+            case SORT_LANES, PAUSE_WORK, INDEX_PAGE, RELOCATE -> maintainBacklog(command, area, firstOrdinal);
+            default -> throw new MalformedCommandException(command.type() + " is not for a group");
+        }
+    }
+
+    private void maintainBacklog(CommandReader command, MessageArea area, int firstOrdinal) {
+        switch (command.type()) {
             case SORT_LANES -> queueCommands.sortLanes(command);
             case PAUSE_WORK -> queueCommands.pauseWork(PauseWorkCommand.read(command.payload()));
             case INDEX_PAGE -> queueCommands.applyIndexPage(command, area, firstOrdinal);
-            case RELOCATE -> queueCommands.relocate(command, firstOrdinal, sessionStates);
-            default -> throw new MalformedCommandException(command.type() + " is not for a group");
+            default -> queueCommands.relocate(command, firstOrdinal, sessionStates);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue.work;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -64,6 +65,7 @@ public final class BackgroundWork {
         this.subscription = subscription;
         this.limits = limits;
         this.redrive = redrive;
+        limits.leaveExcessToTicksWhile(this::shrinksInSteps);
     }
 
     public boolean isPaused() {
@@ -113,6 +115,14 @@ public final class BackgroundWork {
                         && undelivered.hasPagedRuns();
             case REDRIVE -> undelivered.hasPagedRuns();
         };
+    }
+
+    /**
+     * Returns whether ticks are dead-lettering a consolidated excess. A new message must then not displace others,
+     * since that would load the whole excess in one command.
+     */
+    private boolean shrinksInSteps() {
+        return shrinking && context.shard().has(FormatFeature.PAUSED_WORK) && growsHeap(Kind.SHRINKING);
     }
 
     private boolean mayRun(Kind kind) {

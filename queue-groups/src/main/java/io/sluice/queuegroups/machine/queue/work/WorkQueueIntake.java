@@ -103,7 +103,7 @@ public final class WorkQueueIntake {
      * version 2.
      */
     private void expireFor(long messages, long bytes) {
-        boolean more = context.shard().has(FormatFeature.EXPIRY_MAKES_ROOM);
+        boolean more = context.shard().has(FormatFeature.EXPIRY_MAKES_ROOM) && !limits.leavesExcessToTicks();
         while (more && !limits.hasCapacity(messages, bytes)) {
             long before = totals.messages();
             WorkBudget budget = new WorkBudget(RunDeque.CHUNK_RUNS);

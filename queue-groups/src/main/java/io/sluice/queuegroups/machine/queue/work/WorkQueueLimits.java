@@ -13,6 +13,7 @@ import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.DeliveryAttempts;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +30,21 @@ public final class WorkQueueLimits {
     private final AvailableMessages available;
     private final Subscription subscription;
 
+    /** Whether new messages displace none for now; see {@link BackgroundWork}. */
+    private BooleanSupplier leavesExcessToTicks = () -> false;
+
     public WorkQueueLimits(QueueTotals totals, AvailableMessages available, Subscription subscription) {
         this.totals = totals;
         this.available = available;
         this.subscription = subscription;
+    }
+
+    void leaveExcessToTicksWhile(BooleanSupplier condition) {
+        leavesExcessToTicks = condition;
+    }
+
+    boolean leavesExcessToTicks() {
+        return leavesExcessToTicks.getAsBoolean();
     }
 
     private QueueDefinition definition() {
@@ -55,8 +67,8 @@ public final class WorkQueueLimits {
             return fitting;
         }
         int max = newRun.fitting(entry, capacityMessages() + available.messages(), capacityBytes() + available.bytes());
-        if (max <= 0) {
-            return 0;
+        if (max <= 0 || leavesExcessToTicks()) {
+            return Math.max(0, max);
         }
         if (!available.isInPositionOrder()) {
             // Free capacity for one message at a time, since each message can change which lane is the longest.
@@ -123,7 +135,7 @@ public final class WorkQueueLimits {
         if (definition().dropsAfterDelivery()) {
             return true;
         }
-        boolean drops = definition().overflow() == OverflowPolicy.DROP_OLDEST;
+        boolean drops = definition().overflow() == OverflowPolicy.DROP_OLDEST || leavesExcessToTicks();
         return messages <= capacityMessages() + (drops ? available.messages() : 0)
                 && bytes <= countedCapacityBytes() + (drops ? available.bytes() : 0);
     }
@@ -218,7 +230,7 @@ public final class WorkQueueLimits {
      * @return the longest prefix of the run that can be added at once
      */
     public Run dropFor(Run run) {
-        if (definition().overflow() != OverflowPolicy.DROP_OLDEST) {
+        if (definition().overflow() != OverflowPolicy.DROP_OLDEST || leavesExcessToTicks()) {
             return run;
         }
         long max = Math.min(capacityMessages() + available.messages(), run.count());
