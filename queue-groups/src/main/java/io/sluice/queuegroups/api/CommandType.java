@@ -79,6 +79,7 @@ public enum CommandType {
     OUTAGE(40, 4),
     SUSPEND_GROUP(41, 4),
     DROP(47, 4),
+    LIMIT_ABSENT_SESSIONS(99, 7),
     GRANT_UNACKED(71, 5),
     GATEWAY_SILENT(95, 7),
     EVICT_PRODUCERS(97, 7),

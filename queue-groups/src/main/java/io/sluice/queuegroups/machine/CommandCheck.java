@@ -36,6 +36,7 @@ import io.sluice.queuegroups.api.command.ImportMessagesCommand;
 import io.sluice.queuegroups.api.command.ImportStateCommand;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
 import io.sluice.queuegroups.api.command.LeaveGroupCommand;
+import io.sluice.queuegroups.api.command.LimitAbsentSessionsCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.MarkCommand;
 import io.sluice.queuegroups.api.command.MarkedCommand;
@@ -160,7 +161,7 @@ public final class CommandCheck {
             case DECIDE -> DecideCommand.read(in);
             case CHECK_PREPARED -> CheckPreparedCommand.read(in);
             case CHANGE_ROUTING -> ChangeRoutingCommand.read(in);
-            case CLAIM, CHANGE_PRESENCE, END_PRESENCE -> readForSessionState(type, in);
+            case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS -> readForSessionState(type, in);
             case DECLARE -> DeclareCommand.read(in);
             case TICK, FAN_OUT -> checkEmpty(in);
             case SORT_LANES, PAUSE_WORK, INDEX_PAGE, RELOCATE -> readForBacklog(type, in);
@@ -207,6 +208,7 @@ public final class CommandCheck {
         return switch (type) {
             case CLAIM -> checkClaim(ClaimCommand.read(in));
             case CHANGE_PRESENCE -> ChangeSessionStateCommand.read(in);
+            case LIMIT_ABSENT_SESSIONS -> LimitAbsentSessionsCommand.read(in);
             default -> EndSessionStateCommand.read(in);
         };
     }

@@ -16,7 +16,9 @@ import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
+import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.messages.StoredMessage;
+import io.sluice.queuegroups.machine.queue.topic.AbsentBacklog;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.StateHeap;
 import java.nio.ByteBuffer;
@@ -119,6 +121,28 @@ public final class QueueQueries {
     public Map<String, Long> takeDeadLetters(long groupId, long queueId) {
         Queue queue = queue(groupId, queueId);
         return queue == null ? Collections.emptyMap() : queue.totals().takeDeadLetters();
+    }
+
+    /** Returns what waits for the absent sessions of an MQTT topic, or null for any other queue. */
+    public @Nullable AbsentBacklog absentBacklog(long groupId, long queueId) {
+        return queue(groupId, queueId) instanceof TopicQueue topic
+                ? topic.maintenance().absentBacklog()
+                : null;
+    }
+
+    /**
+     * Whether a LIMIT_ABSENT_SESSIONS may drop messages of the queue now. It may not while the group is stopped or its
+     * tenant is locked out, since no session can return then.
+     */
+    public boolean mayDropForAbsentSessions(long groupId, long queueId) {
+        GroupMachine group = groups.find(groupId);
+        Queue queue = queue(groupId, queueId);
+        return group != null
+                && queue != null
+                && !group.isStopped()
+                && !group.deleted()
+                && !group.isSuspended()
+                && queue.definition().dropsForAbsentSessions();
     }
 
     /** Returns the number of publishes that found the queue full since the last call. */

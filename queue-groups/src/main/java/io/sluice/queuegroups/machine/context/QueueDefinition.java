@@ -255,6 +255,11 @@ public record QueueDefinition(
         return options.get(QueueOption.ABSENT_SESSIONS).equals("bound");
     }
 
+    /** Returns whether absent MQTT sessions lose their oldest messages at their limits. */
+    public boolean dropsForAbsentSessions() {
+        return limitsAbsentSessions() && overflow() == OverflowPolicy.DROP_OLDEST;
+    }
+
     /** Returns whether this is an MQTT topic. Only such topics have retained messages and lists for sessions. */
     public boolean isMqttTopic() {
         return keySyntax() == KeySyntax.MQTT;

@@ -83,6 +83,7 @@ final class CommandHandlers {
             case CLAIM -> sessionStateCommands().claim(command, area, firstOrdinal);
             case CHANGE_PRESENCE -> sessionStateCommands().change(command);
             case END_PRESENCE -> sessionStateCommands().end(command);
+            case LIMIT_ABSENT_SESSIONS -> queueCommands.limitAbsentSessions(command);
             case DECLARE -> declarations.declare(command);
             case DEFINE_QUEUE -> carryOver().define(command);
             case DELETE_QUEUE -> queueCommands.delete(DeleteQueueCommand.read(command.payload()));

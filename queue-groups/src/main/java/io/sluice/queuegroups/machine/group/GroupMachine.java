@@ -152,6 +152,11 @@ public final class GroupMachine {
         return !isStopped() && !deleted && queues.scheduler().anyUnfinished();
     }
 
+    /** Whether the group's tenant is suspended, or deleted and not yet purged. */
+    public boolean isSuspended() {
+        return context.idleClock().isSuspended();
+    }
+
     public boolean held() {
         return held;
     }

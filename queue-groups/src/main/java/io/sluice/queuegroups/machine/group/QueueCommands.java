@@ -15,6 +15,7 @@ import io.sluice.queuegroups.api.command.DropCommand;
 import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.IndexPageCommand;
+import io.sluice.queuegroups.api.command.LimitAbsentSessionsCommand;
 import io.sluice.queuegroups.api.command.MalformedCommandException;
 import io.sluice.queuegroups.api.command.PauseWorkCommand;
 import io.sluice.queuegroups.api.command.PickMessagesCommand;
@@ -86,6 +87,14 @@ final class QueueCommands {
             queues.scheduler().touch(stream);
         } else {
             refuse(command, "the stream was deleted, or has another form now");
+        }
+    }
+
+    void limitAbsentSessions(CommandReader command) {
+        LimitAbsentSessionsCommand limit = LimitAbsentSessionsCommand.read(command.payload());
+        if (queues.find(limit.queueId()) instanceof TopicQueue topic) {
+            topic.maintenance().limitAbsentSessions(limit.heapBytes());
+            queues.scheduler().touch(topic);
         }
     }
 

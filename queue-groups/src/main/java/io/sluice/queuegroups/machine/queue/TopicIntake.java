@@ -6,6 +6,7 @@ import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.queue.topic.PositionCounter;
 import io.sluice.queuegroups.machine.queue.topic.RetainedMessages;
 import io.sluice.queuegroups.machine.queue.topic.SessionMessageLists;
+import io.sluice.queuegroups.machine.queue.topic.TopicMaintenance;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageList;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageLists;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageLists.Routed;
@@ -15,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +23,17 @@ import org.jspecify.annotations.Nullable;
  * Each {@link TopicQueue} has one.
  */
 final class TopicIntake {
+    /** For each list that gets a run, absent sessions may lose so many runs. So the drops keep up with publishes. */
+    private static final int DROPS_PER_LIST = 16;
+
     private final QueueTotals totals;
     private final PositionCounter positions;
     private final TopicMessageLists lists;
     private final TopicSubscriptions subscriptions;
     /** Null unless the queue is an MQTT topic. */
     private final @Nullable RetainedMessages retainedMessages;
-    /** Receives each list whose due time may have changed. */
-    private final Consumer<TopicMessageList> onListChanged;
+
+    private final TopicMaintenance maintenance;
 
     TopicIntake(
             QueueTotals totals,
@@ -38,13 +41,13 @@ final class TopicIntake {
             TopicMessageLists lists,
             TopicSubscriptions subscriptions,
             @Nullable RetainedMessages retainedMessages,
-            Consumer<TopicMessageList> onListChanged) {
+            TopicMaintenance maintenance) {
         this.totals = totals;
         this.positions = positions;
         this.lists = lists;
         this.subscriptions = subscriptions;
         this.retainedMessages = retainedMessages;
-        this.onListChanged = onListChanged;
+        this.maintenance = maintenance;
     }
 
     /**
@@ -62,7 +65,7 @@ final class TopicIntake {
         }
         boolean fits = sums.entrySet().stream()
                 .allMatch(each -> each.getKey().freeCapacityFor(each.getValue()[0], each.getValue()[1]));
-        sums.keySet().forEach(onListChanged);
+        sums.keySet().forEach(maintenance::noteDue);
         return fits;
     }
 
@@ -75,7 +78,9 @@ final class TopicIntake {
         int taken = 0;
         for (Routed routed : lists.route(newRuns, entry)) {
             int count = offer(routed, entry);
-            routed.lists().forEach(onListChanged);
+            routed.lists().forEach(maintenance::noteDue);
+            maintenance.dropAbsentExcess(
+                    count == 0 ? 0 : DROPS_PER_LIST * routed.lists().size() + 2 * count);
             taken += count;
             if (count < routed.newRun().run().count()) {
                 break;

@@ -122,7 +122,7 @@ public final class TopicQueue implements Queue {
         this.maintenance = new TopicMaintenance(context, lists, subscriptions, retainedMessages, due);
         this.softDeleted = new SoftDeletedSubscriptions(context, totals, lists, subscriptions, maintenance::trim);
         this.changeHandle = new ChangeTracker.TrackedItem(context, definition.queueId());
-        this.intake = new TopicIntake(totals, positions, lists, subscriptions, retainedMessages, maintenance::noteDue);
+        this.intake = new TopicIntake(totals, positions, lists, subscriptions, retainedMessages, maintenance);
         this.sessions = retainedMessages == null
                 ? null
                 : new TopicSessions(context, lists, subscriptions, retainedMessages, positions, maintenance::trim);
@@ -393,6 +393,10 @@ public final class TopicQueue implements Queue {
     @Override
     public void tick(WorkBudget budget) {
         maintenance.tick(budget);
+    }
+
+    public TopicMaintenance maintenance() {
+        return maintenance;
     }
 
     public TopicSubscriptions topicSubscriptions() {

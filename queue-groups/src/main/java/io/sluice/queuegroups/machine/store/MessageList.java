@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * not paged.
  */
 public final class MessageList implements Pageable {
+    /** The usual size of a run in a small chunk. */
+    private static final int SEALED_RUN_BYTES = 8;
+
     private final Storage storage;
     private final ListRuns stored = new ListRuns();
     /** The number of cursors at each position. */
@@ -522,6 +525,17 @@ public final class MessageList implements Pageable {
     /** Estimates the heap that the runs take. */
     public long heapBytes() {
         return stored.heapBytes();
+    }
+
+    /** Estimates the number of runs, if all chunks are full. Takes constant time, and is the same on all replicas. */
+    public long nominalRuns() {
+        return (long) chunks().size() * stored.chunkRuns + tail().size();
+    }
+
+    /** As {@link #nominalRuns}, for {@link #heapBytes}. */
+    public long nominalHeapBytes() {
+        return (long) RunDeque.RUN_HEAP_BYTES * (chunks().size() + tail().size())
+                + (long) SEALED_RUN_BYTES * stored.chunkRuns * chunks().size();
     }
 
     public void write(StateWriter out) {

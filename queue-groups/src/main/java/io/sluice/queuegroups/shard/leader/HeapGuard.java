@@ -58,6 +58,10 @@ final class HeapGuard {
         return new GrowthGuard(account, stats);
     }
 
+    AbsentSessionLimits absentSessionLimits() {
+        return new AbsentSessionLimits(account);
+    }
+
     /** The shard is a memory shard. */
     void holdBodies() {
         holdsBodies = true;

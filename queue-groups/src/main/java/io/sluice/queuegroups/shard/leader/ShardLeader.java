@@ -63,6 +63,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private final LongSupplier clockMs;
     private final ProducerEvictions evictable;
     private final Reconciliation<List<ShardCommand>> evictions;
+    private final Reconciliation<List<ShardCommand>> absentSessions;
     private final EventOutbox outbox;
     private final ShardMeters meters;
     private final WorkerExecutor worker;
@@ -129,6 +130,8 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
                 parts.steadyMs(),
                 () -> recovery.look().compose(counted -> ask(state -> evictable.due(state, clock.getAsLong()))),
                 this::continueEvicting);
+        this.absentSessions = new Reconciliation<>(
+                "limits of absent sessions", this, parts.steadyMs(), this::dueSessionLimits, this::repeatIfAny);
         this.fanOuts = new FanOuts(machine, this::propose);
     }
 
@@ -213,6 +216,10 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
             pauses.request();
         }
         evictIfCrowded();
+        if (!stats.withAbsentBacklog().isEmpty()) {
+            absentSessions.markDue();
+            absentSessions.poll();
+        }
         if (leads()) {
             walks.walkIfDue();
         }
@@ -266,6 +273,20 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         if (!due.isEmpty() && changeCount != evictedAtCount) {
             evictedAtCount = changeCount;
             evictions.request();
+        }
+        return due;
+    }
+
+    /** Counts the state first, or the heap that the last round has freed would count as the tenant's other state. */
+    private Future<List<ShardCommand>> dueSessionLimits() {
+        AbsentSessionLimits limits = intake.heap().absentSessionLimits();
+        return recovery.look().compose(counted -> ask(state -> limits.due(state, stats.withAbsentBacklog())));
+    }
+
+    /** One command drops only some messages, so the next round follows at once. */
+    private List<ShardCommand> repeatIfAny(List<ShardCommand> due) {
+        if (!due.isEmpty()) {
+            absentSessions.request();
         }
         return due;
     }

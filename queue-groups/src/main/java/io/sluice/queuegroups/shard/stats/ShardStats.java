@@ -13,6 +13,7 @@ import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.ChangeVisitor;
 import io.sluice.queuegroups.machine.ShardMachine;
 import io.sluice.queuegroups.machine.group.GroupEvictions;
+import io.sluice.queuegroups.machine.queue.topic.AbsentBacklog;
 import io.sluice.queuegroups.machine.queue.topic.Compaction;
 import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import io.sluice.queuegroups.machine.state.StateHeap;
@@ -60,6 +61,7 @@ public final class ShardStats implements ChangeVisitor {
     private final Map<Long, Set<QueueId>> compactable = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> withAborted = new ConcurrentHashMap<>();
     private final Map<Long, Set<QueueId>> growing = new ConcurrentHashMap<>();
+    private final Map<Long, Set<QueueId>> withAbsentBacklog = new ConcurrentHashMap<>();
 
     /** By queue. */
     private final Long2ObjectOpenHashMap<QueueLevels> levels = new Long2ObjectOpenHashMap<>();
@@ -118,6 +120,11 @@ public final class ShardStats implements ChangeVisitor {
     /** Leaves the event that the work of a queue waits for heap. */
     public void reportPaused(ShardMachine now, long tenantId, QueueId id, BackgroundWork.Kind work) {
         node.stuck().reportPaused(tenantId, DroppedMessages.address(now, id.groupId(), id.queueId()), work.label());
+    }
+
+    /** The topics that have messages for absent MQTT sessions, by tenant. Any thread. */
+    public Map<Long, Set<QueueId>> withAbsentBacklog() {
+        return withAbsentBacklog;
     }
 
     public void leading() {
@@ -191,6 +198,7 @@ public final class ShardStats implements ChangeVisitor {
         compactable.clear();
         withAborted.clear();
         growing.clear();
+        withAbsentBacklog.clear();
         quarantined.clear();
         List.copyOf(kept.keySet()).forEach(tenantId -> keep(tenantId, SoftDeletedUsage.NONE));
         keptQueues.clear();
@@ -265,6 +273,7 @@ public final class ShardStats implements ChangeVisitor {
         noteSubscribers(tenantId, groupId, queueId);
         noteStream(tenantId, new QueueId(groupId, queueId));
         noteGrowth(tenantId, new QueueId(groupId, queueId));
+        noteAbsentSessions(tenantId, new QueueId(groupId, queueId));
     }
 
     private void noteSubscribers(long tenantId, long groupId, long queueId) {
@@ -316,6 +325,11 @@ public final class ShardStats implements ChangeVisitor {
         Compaction compaction = machine().selectorScans().compaction(id.groupId(), id.queueId());
         list(compactable, tenantId, id, compaction != null && compaction.hasWork());
         list(withAborted, tenantId, id, machine().selectorScans().hasAborted(id.groupId(), id.queueId()));
+    }
+
+    private void noteAbsentSessions(long tenantId, QueueId id) {
+        AbsentBacklog absent = machine().queues().absentBacklog(id.groupId(), id.queueId());
+        list(withAbsentBacklog, tenantId, id, absent != null && absent.usedHeapBytes() > 0);
     }
 
     private void noteGrowth(long tenantId, QueueId id) {

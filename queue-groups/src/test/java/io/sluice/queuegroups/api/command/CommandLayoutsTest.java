@@ -356,6 +356,11 @@ class CommandLayoutsTest {
         return new EvictProducersCommand(EvictProducersCommand.Kind.HISTORY_RECORDS, 2, 3);
     }
 
+    @Test
+    void theLimitOfAbsentSessionsReadsWhatItWrites() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new LimitAbsentSessionsCommand(1, 2));
+    }
+
     static Stream<Payload> ofDeferredMessages() {
         List<PublishCommand.Section> section = List.of(new PublishCommand.Section(3, 1, 9, MessageFormat.HAS_DEFERRAL));
         return Stream.of(
@@ -439,6 +444,7 @@ class CommandLayoutsTest {
                         ofHeldMessages(),
                         ofConsolidation(),
                         ofAddedPartitions(),
+                        Stream.<Payload>of(new LimitAbsentSessionsCommand(1, 2)),
                         ofLinks(),
                         ofModes(),
                         Stream.of(evicting()),

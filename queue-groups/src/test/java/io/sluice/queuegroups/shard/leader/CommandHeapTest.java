@@ -48,6 +48,7 @@ final class CommandHeapTest {
                     DELETE_GROUP,
                     PURGE_QUEUE,
                     END_PRESENCE,
+                    LIMIT_ABSENT_SESSIONS,
                     TRUNCATE,
                     UNSUBSCRIBE,
                     FORWARDED,

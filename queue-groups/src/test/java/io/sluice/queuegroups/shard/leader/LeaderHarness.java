@@ -87,11 +87,16 @@ final class LeaderHarness implements AutoCloseable {
 
     private final AtomicLong applyClockNs = new AtomicLong();
     final RecordingMeters meters = new RecordingMeters();
-    final HeapAccount account = HeapAccount.unlimited();
+    final HeapAccount account;
     final ShardStateMachine machine;
     private final ShardLeader leader;
 
     LeaderHarness(Vertx vertx, Intake.Bounds bounds) throws Exception {
+        this(vertx, bounds, HeapAccount.unlimited());
+    }
+
+    LeaderHarness(Vertx vertx, Intake.Bounds bounds, HeapAccount account) throws Exception {
+        this.account = account;
         this.vertx = vertx;
         this.context = vertx.getOrCreateContext();
         BusCodecs.register(vertx.eventBus());

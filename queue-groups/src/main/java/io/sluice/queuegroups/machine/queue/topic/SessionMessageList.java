@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * object changes, its list is looked up or passed to {@link TopicMessageLists#beforeChange}.
  */
 final class SessionMessageList implements Storage {
-    private static final int HEAP_BYTES = 150;
+    private static final int HEAP_BYTES = 180;
+    private static final int LOAD_HEAP_BYTES = 48;
     private static final int FILTER_HEAP_BYTES = 150;
 
     /**
@@ -43,11 +45,19 @@ final class SessionMessageList implements Storage {
     private final SessionMessageLists shared;
     private final TreeMap<String, SessionMessageLists.Route> filters = new TreeMap<>();
     private boolean absent;
+    /** When the session last became absent; 0 if that was before {@link FormatFeature#ABSENT_SESSIONS_FIRST}. */
+    private long absentSinceMs;
+    /** What the {@link AbsentBacklog} has counted for this session. */
+    private AbsentBacklog.Load counted = AbsentBacklog.Load.NONE;
+
     private long filterBytes;
     /** The number of ready messages in the list; delayed ones are not counted. */
     private long messages;
 
     private long pooledMessages;
+    private long pooledBytes;
+    /** As {@link #weight}, for the number of pooled messages. */
+    private long pooledCountWeight;
 
     /**
      * The sum of the {@linkplain SessionMessageLists weights} of the list's ready runs: the session's share of their
@@ -100,13 +110,45 @@ final class SessionMessageList implements Storage {
         return absent;
     }
 
-    /** Sets whether the session is absent, and adds it to the sums of the absent sessions or subtracts it. */
+    /**
+     * Sets whether the session is absent, and adds it to the sums of the absent sessions or subtracts it. The caller
+     * must then {@link #recount} an absent session.
+     */
     void setAbsent(boolean nowAbsent) {
         if (nowAbsent != absent) {
+            countAs(AbsentBacklog.Load.NONE);
+            absentSinceMs = nowAbsent && shared.ranksByAbsence() ? shared.nowMs() : 0;
             int sign = nowAbsent ? 1 : -1;
             shared.countAbsent(sign, sign * messages, sign * weight);
             absent = nowAbsent;
         }
+    }
+
+    /** Updates the {@link AbsentBacklog}. Must follow every change of the list's ready messages. */
+    void recount(MessageList ready) {
+        if (absent) {
+            countAs(load(ready));
+        }
+    }
+
+    private void countAs(AbsentBacklog.Load load) {
+        shared.absent.change(id, absentSinceMs, counted, load);
+        counted = load;
+    }
+
+    AbsentBacklog.Load counted() {
+        return counted;
+    }
+
+    /** Returns what the ready messages take. The heap includes the session's share of the pool's entries. */
+    AbsentBacklog.Load load(MessageList ready) {
+        if (messages == 0) {
+            return AbsentBacklog.Load.NONE;
+        }
+        double poolShare = (double) pooledCountWeight / (messages << SessionMarks.MAX_SHARERS_LOG2);
+        long heapBytes = ready.nominalHeapBytes()
+                + (long) (poolShare * SessionMessageLists.POOLED_HEAP_BYTES * Math.min(messages, ready.nominalRuns()));
+        return new AbsentBacklog.Load(heapBytes, weight, ready.bytes() - pooledBytes, pooledBytes);
     }
 
     /**
@@ -118,7 +160,7 @@ final class SessionMessageList implements Storage {
      */
     int excessMessages(Run first, long bytes, long nowMs) {
         if (absent) {
-            return shared.absentExcess(first, messages, bytes, weight);
+            return shared.absentExcess(first, messages, bytes, pooledBytes, weight);
         }
         return nowMs - Math.max(lastReadMs, MessageList.enteredMs(first)) < STALL_MS
                 ? 0
@@ -163,7 +205,12 @@ final class SessionMessageList implements Storage {
 
     private void count(Run run, long sign) {
         messages += sign * run.count();
-        pooledMessages += SessionMarks.isPooled(run) ? sign * run.count() : 0;
+        if (SessionMarks.isPooled(run)) {
+            pooledMessages += sign * run.count();
+            pooledBytes += sign * run.bytes();
+            pooledCountWeight +=
+                    (sign * run.count()) << (SessionMarks.MAX_SHARERS_LOG2 - SessionMarks.sharersLog2(run));
+        }
         weight += sign * weight(run);
         if (absent) {
             shared.countAbsent(0, sign * run.count(), sign * weight(run));
@@ -173,6 +220,7 @@ final class SessionMessageList implements Storage {
     long heapBytes() {
         SessionFeed feed = subscription == null ? null : subscription.feed;
         return HEAP_BYTES
+                + (absent && messages > 0 ? LOAD_HEAP_BYTES : 0)
                 + (long) FILTER_HEAP_BYTES * filters.size()
                 + filterBytes
                 + (feed == null ? 0 : feed.heapBytes());
@@ -180,6 +228,9 @@ final class SessionMessageList implements Storage {
 
     void write(StateWriter out) {
         out.bool(absent);
+        if (out.has(FormatFeature.ABSENT_SESSIONS_FIRST)) {
+            out.varint(absentSinceMs);
+        }
         out.varint(lastReadMs);
         out.varint(filters.size());
         for (SessionMessageLists.Route route : filters.values()) {
@@ -191,6 +242,7 @@ final class SessionMessageList implements Storage {
     /** Reads the state from a snapshot into this new object, and adds it to the shared index and sums. */
     SessionMessageList read(StateReader in) {
         setAbsent(in.bool());
+        absentSinceMs = in.has(FormatFeature.ABSENT_SESSIONS_FIRST) ? in.varint() : 0;
         lastReadMs = in.varint();
         for (int left = in.count(); left > 0; left--) {
             putFilter(in.string(), in.bool());

@@ -1,12 +1,15 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.Retain;
 import io.sluice.protocol.TextHeap;
 import io.sluice.queuegroups.api.QueueSurvey;
+import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
+import io.sluice.queuegroups.machine.context.ShardContext;
 import io.sluice.queuegroups.machine.queue.keyed.FilterIndex;
 import io.sluice.queuegroups.machine.queue.keyed.StateUpdate;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts that the message lists of all MQTT sessions of one topic share (ADR 0132):
@@ -36,21 +40,30 @@ import java.util.function.LongFunction;
  *   <li>the <em>pool</em>, which charges a run once to the tenant's storage although many lists have it, if that saves
  *       enough;
  *   <li>the sums over the <em>absent</em> sessions, whose clients are not connected, and the limits for these sums. The
- *       limits apply only if the topic limits absent sessions and drops its oldest messages, and a session drops its
- *       excess only when it gets a message.
+ *       limits apply only if the topic limits absent sessions and drops its oldest messages. A session drops what
+ *       exceeds its own limits when it gets a message, and {@link AbsentBacklog} enforces the limits of all together.
  * </ul>
  *
  * <p>A pooled run's <em>weight</em> is its bytes divided by the number of absent sessions that got it when it was
  * published; that number is at least 1, and is rounded down to a power of two. Any other run weighs its full bytes.
- * Weights are scaled so that they are whole numbers. Only {@code allowedBytes} is stored in snapshots; the rest is
- * derived from the lists.
+ * Weights are scaled so that they are whole numbers. Only {@code allowedBytes} and a part of {@link AbsentBacklog} are
+ * stored in snapshots; the rest is derived from the lists.
  */
 public final class SessionMessageLists {
     /** The maximum backlog of one absent session, unless the topic's {@code maxMessages} is greater. */
     private static final long MAX_ABSENT_MESSAGES = 100_000;
 
-    /** All absent sessions together may have this many times the maximum backlog of one. */
+    /**
+     * A stalled client may have this many times the maximum backlog of an absent session. Before
+     * {@link FormatFeature#ABSENT_SESSIONS_FIRST}, that is also the limit of all absent sessions together.
+     */
     private static final int FULL_SESSIONS = 10;
+
+    /**
+     * One session's pooled messages leave this part of {@link #allowedBytes} free. So a long broadcast loses its oldest
+     * messages in all sessions alike. At the common limit, most sessions would lose far more before any byte is freed.
+     */
+    private static final int UNPOOLED_PART = 8;
 
     /** The value of {@link #allowedBytes} that means no limit. */
     private static final long UNLIMITED_BYTES = 1L << 46;
@@ -58,7 +71,7 @@ public final class SessionMessageLists {
     /** A run is pooled only if that saves so many bytes of the storage quota, since a pooled run takes more heap. */
     private static final int MIN_POOL_SAVING_BYTES = 4_096;
 
-    private static final int POOLED_HEAP_BYTES = 180;
+    static final int POOLED_HEAP_BYTES = 180;
 
     /** The cost of visiting one filter or index node, in the steps of {@code RoutingBudget}. */
     private static final int VISIT_STEPS = 15;
@@ -66,6 +79,9 @@ public final class SessionMessageLists {
     /** The cost of adding a message to one list, in the same steps. */
     private static final int LIST_STEPS = 150;
 
+    final AbsentBacklog absent = new AbsentBacklog();
+
+    private final ShardContext shard;
     private final TenantLedger ledger;
     private final QueueTotals totals;
     private final SharedRuns pool;
@@ -103,10 +119,20 @@ public final class SessionMessageLists {
         }
     }
 
-    SessionMessageLists(TenantLedger ledger, QueueTotals totals) {
-        this.ledger = ledger;
+    SessionMessageLists(GroupContext context, QueueTotals totals) {
+        this.shard = context.shard();
+        this.ledger = context.ledger();
         this.totals = totals;
         this.pool = new SharedRuns(ledger);
+    }
+
+    /** Returns whether {@link AbsentBacklog} decides which absent sessions lose messages. */
+    boolean ranksByAbsence() {
+        return shard.has(FormatFeature.ABSENT_SESSIONS_FIRST);
+    }
+
+    long nowMs() {
+        return shard.nowMs();
     }
 
     boolean hasFilters() {
@@ -179,21 +205,32 @@ public final class SessionMessageLists {
     /** Returns the run as the given lists are to store it: marked as pooled if that saves enough storage. */
     public static Run pooledIfWorthwhile(Run run, List<TopicMessageList> lists) {
         int count = 0;
-        int absent = 0;
+        int sharers = 0;
         for (TopicMessageList list : lists) {
             count += list.session == null ? 0 : 1;
-            absent += list.isAbsent() ? 1 : 0;
+            sharers += list.isAbsent() ? 1 : 0;
         }
-        return (count - 1) * run.bytes() < MIN_POOL_SAVING_BYTES ? run : SessionMarks.pooled(run, absent);
+        return (count - 1) * run.bytes() < MIN_POOL_SAVING_BYTES ? run : SessionMarks.pooled(run, sharers);
     }
 
     /** Adds one list's reference to the run: in the pool if the run is pooled, and otherwise in the ledger. */
     void acquire(Run run) {
+        long before = pool.messages();
         countAndGetStorage(run, 1).acquire(run);
+        countPool(run, pool.messages() - before);
     }
 
     void release(Run run) {
+        long before = pool.messages();
         countAndGetStorage(run, -1).release(run);
+        countPool(run, pool.messages() - before);
+    }
+
+    /** Counts so many messages of the run as having entered the pool, or left it if the number is negative. */
+    private void countPool(Run run, long count) {
+        if (count != 0 && ranksByAbsence()) {
+            absent.countPool(run.bytes() * count / run.count(), pool.messages() == 0);
+        }
     }
 
     /** Adds a pooled run to the sums or subtracts it, and returns the storage that references the run. */
@@ -231,15 +268,27 @@ public final class SessionMessageLists {
         absentWeight += weight;
     }
 
+    /** See {@link AbsentBacklog#nextExcess}. Returns null if the topic drops no messages of absent sessions. */
+    AbsentBacklog.@Nullable Excess nextExcess(LongFunction<TopicMessageList> lists) {
+        return ranksByAbsence() && totals.definition().dropsForAbsentSessions()
+                ? absent.nextExcess(allowedBytes, absentCount, lists)
+                : null;
+    }
+
     /**
      * Returns how many messages of its first run an absent session must drop. It may have at most
-     * {@link #maxMessages()} and {@link #allowedBytes}. While all absent sessions together exceed a limit, it may keep
-     * only an equal share of that limit. See {@link SessionMessageList#excessMessages}.
+     * {@link #maxMessages()} and {@link #allowedBytes}. Before {@link FormatFeature#ABSENT_SESSIONS_FIRST}, it may keep
+     * only an equal share of a limit that all absent sessions together exceed. See
+     * {@link SessionMessageList#excessMessages}.
      *
-     * @param messages the ready messages of the session's list, to which {@code bytes} and {@code weight} also refer
+     * @param messages the ready messages of the session's list, to which the other amounts also refer
      */
-    int absentExcess(Run first, long messages, long bytes, long weight) {
+    int absentExcess(Run first, long messages, long bytes, long ownPooledBytes, long weight) {
         long max = maxMessages();
+        if (ranksByAbsence()) {
+            long maxPooledBytes = allowedBytes - allowedBytes / UNPOOLED_PART;
+            return dropCount(first, messages - max, Math.max(bytes - allowedBytes, ownPooledBytes - maxPooledBytes));
+        }
         long overMessages = Math.max(messages - max, excessOverShare(messages, absentMessages, FULL_SESSIONS * max));
         long overWeight = excessOverShare(weight, absentWeight, allowedBytes << SessionMarks.MAX_SHARERS_LOG2);
         long overBytes = Math.max(
@@ -248,8 +297,8 @@ public final class SessionMessageLists {
     }
 
     /**
-     * As {@link #absentExcess}, for a stalled client. It alone may have as much as all absent sessions may have
-     * together.
+     * As {@link #absentExcess}, for a stalled client. It may have {@link #FULL_SESSIONS} times as many messages as an
+     * absent session.
      */
     int stalledExcess(Run first, long messages, long bytes) {
         return dropCount(first, messages - FULL_SESSIONS * maxMessages(), bytes - allowedBytes);
@@ -257,15 +306,18 @@ public final class SessionMessageLists {
 
     /**
      * Predicts how many messages a whole list would drop by {@link #absentExcess} or {@link #stalledExcess} under
-     * another definition. Assumes that all messages have the average size.
+     * another definition. Assumes that all messages have the average size, and that all absent sessions lose the same
+     * fraction for their common limits.
      */
-    long predictExcess(QueueDefinition definition, boolean absent, MessageLoad list, long weight) {
+    long predictExcess(QueueDefinition definition, boolean isAbsent, MessageLoad list, long weight) {
         long max = maxMessages(definition);
         long messages = list.messages();
         long count = Math.max(
-                messages - (absent ? max : FULL_SESSIONS * max),
+                messages - (isAbsent ? max : FULL_SESSIONS * max),
                 QueueSurvey.countOverLimits(0, allowedBytes, messages, list.bytes()));
-        if (absent) {
+        if (isAbsent && ranksByAbsence()) {
+            count = Math.max(count, (long) Math.ceil(messages * absent.excessFraction(allowedBytes)));
+        } else if (isAbsent) {
             long overWeight = excessOverShare(weight, absentWeight, allowedBytes << SessionMarks.MAX_SHARERS_LOG2);
             count = Math.max(count, excessOverShare(messages, absentMessages, FULL_SESSIONS * max));
             count = Math.max(count, (long) Math.ceil((double) messages * overWeight / weight));
@@ -296,19 +348,22 @@ public final class SessionMessageLists {
 
     StateHeap heap() {
         return StateHeap.ofSubscriptions(wildcards.heapBytes() + wildcardBytes)
-                .plus(StateHeap.ofBacklog((long) POOLED_HEAP_BYTES * pool.shareCount()));
+                .plus(StateHeap.ofBacklog((long) POOLED_HEAP_BYTES * pool.shareCount() + absent.heapBytes()));
     }
 
     void verify(Collection<TopicMessageList> lists) {
         List<Run> runs = new ArrayList<>();
         List<Run> ofAbsent = new ArrayList<>();
+        List<AbsentBacklog.Load> loads = new ArrayList<>();
         long filterCount = 0;
         for (TopicMessageList list : lists) {
             if (list.session != null) {
+                loads.add(list.isAbsent() ? list.session.load(list.ready) : AbsentBacklog.Load.NONE);
                 filterCount += list.session.filterCount();
                 list.ready.forEach(chunk -> true, (list.isAbsent() ? ofAbsent : runs)::add);
             }
         }
+        absent.verify(loads);
         runs.addAll(ofAbsent);
         pool.verify(runs.stream().filter(SessionMarks::isPooled).toList());
         Check.same(filterCount, routes.size(), "filters of sessions");
@@ -322,9 +377,15 @@ public final class SessionMessageLists {
 
     void write(StateWriter out) {
         out.varint(allowedBytes);
+        if (out.has(FormatFeature.ABSENT_SESSIONS_FIRST)) {
+            absent.write(out);
+        }
     }
 
     void read(StateReader in) {
         setAllowedBytes(in.varint());
+        if (in.has(FormatFeature.ABSENT_SESSIONS_FIRST)) {
+            absent.read(in);
+        }
     }
 }

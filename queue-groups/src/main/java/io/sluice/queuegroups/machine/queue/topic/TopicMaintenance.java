@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.state.DueTimes;
 import io.sluice.queuegroups.machine.state.WorkBudget;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * that a replica that has read a snapshot has the same due times as the others.
  */
 public final class TopicMaintenance {
+    /** The runs that one LIMIT_ABSENT_SESSIONS may drop. */
+    private static final int MAX_DROPPED_RUNS = 2_000;
+
     private final GroupContext context;
     private final TopicMessageLists lists;
     private final TopicSubscriptions subscriptions;
@@ -36,9 +40,36 @@ public final class TopicMaintenance {
         this.due = due;
     }
 
-    /** Records when the list next needs a tick. */
+    /** Records when the list next needs a tick, and what it takes if it belongs to an absent session. */
     public void noteDue(TopicMessageList list) {
+        list.recountSession();
         due.set(list.id, list.nextDueMs());
+    }
+
+    /** Returns null unless it is an MQTT topic. */
+    public @Nullable AbsentBacklog absentBacklog() {
+        return lists.sessions == null ? null : lists.sessions.absent;
+    }
+
+    /** Applies a LIMIT_ABSENT_SESSIONS. */
+    public void limitAbsentSessions(long heapBytes) {
+        if (lists.sessions != null) {
+            lists.sessions.absent.setMaxHeapBytes(heapBytes);
+            dropAbsentExcess(MAX_DROPPED_RUNS);
+        }
+    }
+
+    /** Drops at most so many runs of absent MQTT sessions while these together exceed a limit. */
+    public void dropAbsentExcess(int maxRuns) {
+        for (int left = maxRuns; left > 0 && lists.sessions != null; left--) {
+            AbsentBacklog.Excess excess = lists.sessions.nextExcess(lists::get);
+            if (excess == null) {
+                return;
+            }
+            TopicMessageList list = excess.list();
+            list.totals.countDropped(list.ready.drop(excess.count()), DropReason.OVERFLOW);
+            noteDue(list);
+        }
     }
 
     /**

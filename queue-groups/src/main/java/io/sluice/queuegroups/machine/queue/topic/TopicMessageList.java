@@ -139,13 +139,20 @@ public final class TopicMessageList {
                     totals,
                     positions,
                     cursors,
-                    totals.definition().isMqttTopic() ? new SessionMessageLists(context.ledger(), totals) : null);
+                    totals.definition().isMqttTopic() ? new SessionMessageLists(context, totals) : null);
         }
     }
 
     /** Returns whether the list belongs to an MQTT session whose client is not connected. */
     boolean isAbsent() {
         return session != null && session.isAbsent();
+    }
+
+    /** See {@link SessionMessageList#recount}. */
+    void recountSession() {
+        if (session != null) {
+            session.recount(ready);
+        }
     }
 
     boolean isShrinking() {
@@ -427,6 +434,7 @@ public final class TopicMessageList {
             }
         };
         ready.rewrite(wanted, wantedRun, session == null ? rewriter : ofSession);
+        recountSession();
         extras.withAborted(aborted -> aborted.rewrite(wanted, wantedRun, rewriter));
         WorkBudget unlimited = new WorkBudget(Integer.MAX_VALUE);
         for (RunDeque bucket : delayed.deques()) {
