@@ -25,10 +25,12 @@ import picocli.CommandLine.Spec;
         name = "age",
         description = "Plot a node's resource use over a long time. Many tenants send single messages through six"
                 + " protocols. Meanwhile retention removes messages, clients reconnect, consumers are down, backups"
-                + " run and nodes restart. The benchmark runs once, and needs Linux.")
+                + " run and nodes restart. Test tenants and clients with fresh names come and go."
+                + " The benchmark runs once, and needs Linux.")
 final class AgeBench implements Callable<Integer> {
     static final int PROTOCOL_COUNT = 6;
 
+    private static final String HELD = "sluice_heap_held_bytes";
     private static final int SAMPLES_PER_PERIOD = 5;
     private static final int MIN_QUEUES = 3;
     private static final int MIN_PERIOD_SECONDS = 60;
@@ -89,6 +91,18 @@ final class AgeBench implements Callable<Integer> {
             description = "number of seconds that simulate a week (default: ${DEFAULT-VALUE})")
     private int periodSeconds;
 
+    @Option(
+            names = "--test-tenants",
+            defaultValue = "50",
+            description = "tenants that are onboarded, used and deleted in each period (default: ${DEFAULT-VALUE})")
+    private int testTenantCount;
+
+    @Option(
+            names = "--fresh-clients",
+            defaultValue = "600",
+            description = "clients in each period that use a new name once (default: ${DEFAULT-VALUE})")
+    private int freshClientCount;
+
     @Option(names = "--java-only", description = "all tenants use the Java client, which needs the fewest threads")
     private boolean javaOnly;
 
@@ -122,10 +136,20 @@ final class AgeBench implements Callable<Integer> {
         LocalCluster.Spec nodes = Cluster.spec(options, nodeCount)
                 .withFlags(List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0"))
                 .withFlags(unscaled ? List.of() : SCALED)
-                // A shard remembers each producer for a week.
-                .withFlags(List.of("--groups-producer-expiry-ms=" + periodSeconds + "s"))
+                // The state of an ended client expires after a week.
+                .withFlags(List.of(
+                        "--groups-producer-expiry-ms=" + periodSeconds + "s",
+                        "--groups-expiry-consumer-group-ms=" + periodSeconds + "s",
+                        "--groups-expiry-session-ms=" + periodSeconds + "s"))
                 .withJvmFlags(List.of("-XX:+AlwaysPreTouch"));
-        var shape = new AgePlatform.Shape(tenantCount, queueCount, connectionCount, perSecond, 1_000L * periodSeconds);
+        var shape = new AgePlatform.Shape(
+                tenantCount,
+                queueCount,
+                connectionCount,
+                perSecond,
+                1_000L * periodSeconds,
+                testTenantCount,
+                freshClientCount);
         try (Cluster cluster = Cluster.start(nodes);
                 AgePlatform platform = new AgePlatform(cluster.nodes(), shape)) {
             platform.start(
@@ -220,7 +244,12 @@ final class AgeBench implements Callable<Integer> {
         }
         double diskMb = footprint.diskMb();
         figures.add("live heap, MB", footprint.liveHeapMb(), STEADY);
-        figures.add("heap account, MB", Server.metric(node, "sluice_heap_held_bytes", "") / 1e6, STEADY);
+        String metrics = node.admin("GET", "/metrics", "");
+        figures.add("heap account, MB", Server.sum(metrics, HELD, "") / 1e6, STEADY);
+        figures.add("producers, MB", Server.sum(metrics, HELD, "use=\"producers\"") / 1e6, STEADY);
+        figures.add("subscriptions, MB", Server.sum(metrics, HELD, "use=\"subscriptions\"") / 1e6, STEADY);
+        figures.addLimit(
+                "a tenant's heap limit, MB", Server.sum(metrics, "sluice_heap_tenant_limit_bytes", "") / 1e6, STEADY);
         figures.add("native memory, MB", footprint.nativeMb(heapBytes()), STEADY);
         figures.add("open files", (double) footprint.openFileCount(), STEADY);
         figures.add("threads", (double) footprint.threadCount(), STEADY);
@@ -244,19 +273,20 @@ final class AgeBench implements Callable<Integer> {
         Path file = plot.toString().isEmpty() ? options.folder().resolve("age-" + nodeCount + ".svg") : plot;
         Files.writeString(file, figures.svg(setting));
         boolean judged = 60L * minutes >= (long) JUDGED_PERIODS * periodSeconds;
-        List<String> growing = judged ? figures.growing() : List.of();
+        List<String> drifting = judged ? figures.drifting() : List.of();
         Map<String, Long> failures = platform.failures();
         List<String> tables = new ArrayList<>(platform.recovery().finish());
         tables.addAll(figures.table());
         Report.print(
                 tables,
-                "%s.%n%s%nRefused outside of restarts: %s. Still growing: %s. The plot is in %s."
+                "%s.%n%s%n%s%nRefused outside of restarts: %s. Still drifting: %s. The plot is in %s."
                         .formatted(
                                 setting,
                                 tally,
+                                platform.visitors().summary(),
                                 failures.isEmpty() ? "nothing" : failures,
-                                !judged ? "too short to tell" : growing.isEmpty() ? "nothing" : growing,
+                                !judged ? "too short to tell" : drifting.isEmpty() ? "nothing" : drifting,
                                 file));
-        return tally.isRight() && failures.isEmpty() && growing.isEmpty() ? 0 : 1;
+        return tally.isRight() && failures.isEmpty() && drifting.isEmpty() ? 0 : 1;
     }
 }

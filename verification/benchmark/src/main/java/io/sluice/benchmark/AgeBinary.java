@@ -11,12 +11,14 @@ import io.sluice.client.VertxSluice;
 import io.sluice.local.LocalNode;
 import io.sluice.protocol.Message;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The Java client, on streams, topics and work queues. */
 final class AgeBinary implements AgeProtocol {
     private static final List<String> FORMS = List.of("stream", "work", "topic");
+    private static final int PRODUCERS_OF_A_VISIT = 5;
 
     @Override
     public String name() {
@@ -42,6 +44,17 @@ final class AgeBinary implements AgeProtocol {
                 }
             }
         });
+    }
+
+    /** Publishes one message with each of a few named producers. */
+    static void publishUnderFreshNames(Login login, String prefix) throws Exception {
+        try (SluiceClient client = connect(login)) {
+            for (int i = 0; i < PRODUCERS_OF_A_VISIT; i++) {
+                client.publisher("g", PublisherOptions.DEFAULT.withProducerName(prefix + "-" + i))
+                        .publish(AgeTenant.VISITS, Message.of(new byte[100]))
+                        .get(AgeVisitors.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            }
+        }
     }
 
     private static SluiceClient connect(Login login, ClientListener listener) {

@@ -2,9 +2,11 @@ package io.sluice.benchmark;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The samples of {@link AgeBench}, and whether each figure levels off. */
@@ -13,6 +15,7 @@ final class AgeFigures {
     private final BitSet restarts = new BitSet();
     private final Map<String, List<Double>> series = new LinkedHashMap<>();
     private final Map<String, Double> allowedGrowth = new LinkedHashMap<>();
+    private final Set<String> limits = new HashSet<>();
 
     /** @param restarted whether a node was down or settling since the last sample */
     void begin(double minute, boolean restarted) {
@@ -24,6 +27,12 @@ final class AgeFigures {
     void add(String title, double value, double maxGrowth) {
         series.computeIfAbsent(title, first -> new ArrayList<>()).add(value);
         allowedGrowth.put(title, maxGrowth);
+    }
+
+    /** As {@link #add}, for a value that must not fall by more than the factor. */
+    void addLimit(String title, double value, double maxFall) {
+        add(title, value, maxFall);
+        limits.add(title);
     }
 
     String lastSample() {
@@ -49,13 +58,20 @@ final class AgeFigures {
         return lines;
     }
 
-    /** Returns the titles of the figures that still grow. Restarts fall unevenly on quarters, and do not count. */
-    List<String> growing() {
+    /** Returns the titles of the values that still grow, and of the limits that still fall. */
+    List<String> drifting() {
         return series.entrySet().stream()
-                .filter(each -> median(each.getValue(), 3, restarts)
-                        > allowedGrowth.getOrDefault(each.getKey(), 1.0) * median(each.getValue(), 2, restarts))
+                .filter(each -> drifts(each.getKey(), each.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Restarts fall unevenly on quarters, and do not count. */
+    private boolean drifts(String title, List<Double> values) {
+        double third = median(values, 2, restarts);
+        double last = median(values, 3, restarts);
+        double factor = allowedGrowth.getOrDefault(title, 1.0);
+        return limits.contains(title) ? third > factor * last : last > factor * third;
     }
 
     /** @param ignored samples that count only if the quarter has no others */

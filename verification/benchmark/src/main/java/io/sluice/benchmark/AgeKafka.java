@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -84,6 +86,29 @@ final class AgeKafka implements AgeProtocol {
             consumer.wakeup();
             thread.join();
         };
+    }
+
+    /** An idempotent producer sends one record, and a new consumer group commits its offset. */
+    @Override
+    public void visit(Login login, String name) throws Exception {
+        Map<String, Object> settings = settings(login);
+        settings.put("max.block.ms", AgeVisitors.TIMEOUT_MS);
+        var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        long offset;
+        try {
+            offset = producer.send(new ProducerRecord<>(AgeTenant.VISITS, new byte[100]))
+                    .get(AgeVisitors.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .offset();
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+        settings = settings(login);
+        settings.putAll(Map.of("group.id", name, "enable.auto.commit", false));
+        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.commitSync(
+                    Map.of(new TopicPartition(AgeTenant.VISITS, 0), new OffsetAndMetadata(offset)),
+                    Duration.ofMillis(AgeVisitors.TIMEOUT_MS));
+        }
     }
 
     private static void consume(KafkaConsumer<byte[], byte[]> consumer, List<AgeQueue> queues, Runnable lost) {

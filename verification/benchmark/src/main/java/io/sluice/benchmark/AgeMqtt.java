@@ -50,14 +50,20 @@ final class AgeMqtt implements AgeProtocol {
     }
 
     private static MqttAsyncClient connect(Login login, List<AgeQueue> consumed) throws MqttException {
-        MqttAsyncClient client = new MqttAsyncClient(
-                "tcp://" + login.address("mqtt"), MqttAsyncClient.generateClientId(), new MemoryPersistence());
+        return connect(login, consumed, MqttAsyncClient.generateClientId(), true);
+    }
+
+    private static MqttAsyncClient connect(Login login, List<AgeQueue> consumed, String clientId, boolean clean)
+            throws MqttException {
+        MqttAsyncClient client =
+                new MqttAsyncClient("tcp://" + login.address("mqtt"), clientId, new MemoryPersistence());
         Map<String, AgeQueue> byTopic = new HashMap<>();
         consumed.forEach(queue -> byTopic.put(PREFIX + queue.name, queue));
         client.setCallback(new Listener(byTopic, login.lost()));
         MqttConnectOptions options = new MqttConnectOptions();
         options.setUserName(login.tenant());
         options.setPassword(login.key().toCharArray());
+        options.setCleanSession(clean);
         options.setMaxInflight(MAX_IN_FLIGHT);
         options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
         try {
@@ -112,5 +118,17 @@ final class AgeMqtt implements AgeProtocol {
     public AutoCloseable consumer(Login login, List<AgeQueue> queues) throws MqttException {
         MqttAsyncClient client = connect(login, queues);
         return () -> close(client);
+    }
+
+    /** Publishes a message to the sessions that earlier visits have abandoned, and abandons one more. */
+    @Override
+    public void visit(Login login, String name) throws MqttException {
+        MqttAsyncClient client = connect(login, List.of(), name, false);
+        try {
+            client.publish(AgeTenant.VISITS, new byte[100], 1, false).waitForCompletion(TIMEOUT_MS);
+            client.subscribe(AgeTenant.VISITS, 1).waitForCompletion(TIMEOUT_MS);
+        } finally {
+            close(client);
+        }
     }
 }

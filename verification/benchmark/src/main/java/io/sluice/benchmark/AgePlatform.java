@@ -43,9 +43,22 @@ final class AgePlatform implements AutoCloseable {
     private volatile long excusedUntilMs;
     private volatile boolean draining;
     private volatile boolean closed;
+    private final AgeVisitors visitors = new AgeVisitors(this, () -> !draining && !closed);
 
-    /** @param perSecond messages of all tenants together @param periodMs stands for a week */
-    record Shape(int tenantCount, int queueCount, int connectionCount, double perSecond, long periodMs) {}
+    /**
+     * @param perSecond messages of all tenants together
+     * @param periodMs stands for a week
+     * @param testTenantCount in each period
+     * @param freshClientCount in each period
+     */
+    record Shape(
+            int tenantCount,
+            int queueCount,
+            int connectionCount,
+            double perSecond,
+            long periodMs,
+            int testTenantCount,
+            int freshClientCount) {}
 
     AgePlatform(LocalCluster nodes, Shape shape) {
         this.nodes = nodes;
@@ -66,6 +79,10 @@ final class AgePlatform implements AutoCloseable {
 
     Recorder latencies() {
         return latencies;
+    }
+
+    AgeVisitors visitors() {
+        return visitors;
     }
 
     AgeRecovery recovery() {
@@ -97,6 +114,8 @@ final class AgePlatform implements AutoCloseable {
             Thread.sleep(KEEP_EVERY_MS);
         }
         startNs = System.nanoTime();
+        drivers.execute(visitors::runTestTenants);
+        drivers.execute(() -> visitors.runFreshClients(tenants));
         // One thread for each protocol, so that a library which blocks delays no other.
         for (int first = 0; first < Math.min(protocols.size(), tenants.size()); first++) {
             int own = first;

@@ -22,6 +22,14 @@ interface AgeProtocol {
     /** May block. The consumer gives each message to its queue, and acks it. */
     AutoCloseable consumer(Login login, List<AgeQueue> queues) throws Exception;
 
+    /**
+     * Runs a client that uses a name once, and leaves the state that its protocol keeps for that name. May block. By
+     * default, that is a Java client with named producers.
+     */
+    default void visit(Login login, String name) throws Exception {
+        AgeBinary.publishUnderFreshNames(login, name);
+    }
+
     /** A connection that publishes, for one thread. */
     interface Publishing extends AutoCloseable {
         /** @param outcome gets null for a confirm */

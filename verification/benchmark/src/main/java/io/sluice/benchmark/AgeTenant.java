@@ -17,6 +17,9 @@ import java.util.concurrent.Executor;
  */
 final class AgeTenant {
     static final String SUBSCRIPTION = "app";
+    /** A further stream, which only the clients with fresh names use. */
+    static final String VISITS = "visits";
+
     static final int ACTIVE_CONNECTIONS = 3;
     private static final int NEGLECTED_COUNT = 2;
     private static final int HOT_PERCENT = 40;
@@ -24,6 +27,7 @@ final class AgeTenant {
 
     final List<AgeQueue> queues = new ArrayList<>();
     private final AgePlatform platform;
+    private final AgeProtocol protocol;
     private final int number;
     private final String name;
     private final List<AgeLink<?>> links = new ArrayList<>();
@@ -37,6 +41,7 @@ final class AgeTenant {
 
     AgeTenant(AgePlatform platform, int number, AgeProtocol protocol) throws IOException {
         this.platform = platform;
+        this.protocol = protocol;
         this.number = number;
         this.name = "t" + number;
         AgeRecovery recovery = platform.recovery();
@@ -74,6 +79,8 @@ final class AgeTenant {
         for (int i = 0; i < queues.size(); i++) {
             definitions.add(definition(queues.get(i), i));
         }
+        definitions.add(JsonObject.of(
+                "name", VISITS, "form", "stream", "maxAgeMs", platform.shape().periodMs()));
         JsonObject topics = JsonObject.of("name", "topics", "form", "topic", "keySyntax", "mqtt");
         JsonArray groups = JsonArray.of(
                 JsonObject.of("name", "g", "queues", definitions),
@@ -107,6 +114,11 @@ final class AgeTenant {
         String accessKeyId = key.getJsonObject("signing").getString("accessKeyId");
         return new AgeProtocol.Login(
                 name, key.getString("key"), accessKeyId, platform.nodesFrom(number), platform.vertx(), lost, client);
+    }
+
+    /** Runs a client of the tenant's protocol under a fresh name, or else a Java client. */
+    void visit(String freshName) throws Exception {
+        protocol.visit(login(() -> {}, publishing), freshName);
     }
 
     /** Publishes one message, unless the publisher is not connected just now. */
