@@ -129,6 +129,7 @@ final class ShardParts {
         this.shardStats = new ShardStats(shard, stats, dropped, verticles::gone);
         InternalResponses internalResponses = new InternalResponses();
         this.leader = newLeader();
+        leader.forgetTenants(tenantId -> env.tenants().name(tenantId).isEmpty());
         leader.holdEntriesWhile(dispatchers::hasTooManyResponsesWaiting);
         this.forwarder = newForwarder();
         this.lockouts = new Lockouts(leader, machine, env.tenants(), clock);

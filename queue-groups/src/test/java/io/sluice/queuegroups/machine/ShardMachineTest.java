@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.OverflowPolicy;
@@ -24,6 +25,7 @@ import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.DeleteGroupCommand;
 import io.sluice.queuegroups.api.command.DetachConsumerCommand;
 import io.sluice.queuegroups.api.command.GatewayLostCommand;
+import io.sluice.queuegroups.api.command.GrantUnackedCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
@@ -78,6 +80,37 @@ class ShardMachineTest {
         h.restart();
         h.apply(new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "acme", "orders").forGroup(TENANT, GROUP));
         assertThat(h.machine.mutableGroups().find(GROUP)).isNull();
+    }
+
+    @Test
+    void removesTheLedgerWithTheLastGroupAndGrantOfItsTenant() {
+        fill(20);
+        h.apply(new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "acme", "more")
+                .forGroup(TENANT, GROUP + 1));
+        h.apply(new DeleteGroupCommand(h.nextControlIndex()).forGroup(TENANT, GROUP + 1));
+        assertThat(h.machine.ledgers().usage(TENANT).storageBytes()).isPositive();
+
+        h.apply(new GrantUnackedCommand(TENANT, 5).forShard());
+        h.apply(new DeleteGroupCommand(h.nextControlIndex()).forGroup(TENANT, GROUP));
+        h.tick(0);
+        assertThat(h.machine.ledgers().all()).hasSize(1);
+        h.apply(new GrantUnackedCommand(TENANT, 0).forShard());
+        assertThat(h.machine.ledgers().all()).isEmpty();
+    }
+
+    @Test
+    void remembersOnlyTheLatestDeletedGroups() {
+        h.apply(new RaiseVersionCommand(FormatFeature.KEPT_GRACE.since()).forShard());
+        long firstId = GROUP + 1;
+        for (long id = firstId; id <= firstId + 10_000; id++) {
+            h.applyUnverified(
+                    new DefineGroupCommand(h.nextControlIndex(), GroupForm.WORK, "test", "g").forGroup(id, id),
+                    new DeleteGroupCommand(h.nextControlIndex()).forGroup(id, id));
+        }
+        assertThat(h.machine.ledgers().all()).hasSize(1);
+        h.restart();
+        assertThat(h.machine.mutableGroups().wasDeleted(firstId)).isFalse();
+        assertThat(h.machine.mutableGroups().wasDeleted(firstId + 1)).isTrue();
     }
 
     @Test

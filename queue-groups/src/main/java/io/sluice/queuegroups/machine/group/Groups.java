@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine.group;
 
+import io.sluice.protocol.FormatFeature;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.command.FanOutCommand;
@@ -21,6 +22,7 @@ import io.sluice.queuegroups.machine.store.TenantLedger;
 import io.sluice.queuegroups.machine.store.TenantUsage;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
+import it.unimi.dsi.fastutil.longs.LongIterator;
 import it.unimi.dsi.fastutil.longs.LongLinkedOpenHashSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,10 +35,13 @@ import org.jspecify.annotations.Nullable;
  * {@code ShardMachine} owns the instance, and all commands and queries find their group through it.
  */
 public final class Groups {
+    /** The id of a deleted group only has to outlast the commands for that group which are still in transit. */
+    private static final int MAX_DELETED_IDS = 10_000;
+
     private final ShardContext shardContext;
     private final TenantLedgers ledgers;
     private final StateMap<GroupMachine> groups = new StateMap<>();
-    /** The ids of the groups that were deleted for good, including those whose cleanup is not finished. */
+    /** The ids of the latest groups that were deleted for good, and of all whose cleanup is not finished. */
     private final LongLinkedOpenHashSet deleted = new LongLinkedOpenHashSet();
 
     private final DueTimes due = new DueTimes();
@@ -111,7 +116,7 @@ public final class Groups {
 
     /**
      * Whether the group was deleted for good, so that its id is never used again. A move or a soft deletion is not
-     * that.
+     * that. It is false again after {@link #MAX_DELETED_IDS} further deletions in this shard.
      */
     public boolean wasDeleted(long groupId) {
         return deleted.contains(groupId);
@@ -125,6 +130,9 @@ public final class Groups {
 
     /** Adds a group. It is not scheduled for ticks or forwarding until {@link #changed} is called for it. */
     public void add(GroupMachine group) {
+        if (groups.find(group.groupId()) == null) {
+            ledgers.addGroups(group.tenantId(), 1);
+        }
         groups.put(group.groupId(), group);
         addedCount++;
         group.markChanged();
@@ -158,7 +166,7 @@ public final class Groups {
             deleted.add(group.groupId());
         }
         if (group.isRemovable()) {
-            groups.remove(group.groupId());
+            remove(group);
         }
         due.set(group.groupId(), group.isRemovable() ? Run.NEVER : group.dueMs());
         if (!group.queues().outboxes().isEmpty() && !group.isStopped() || group.markers() != null) {
@@ -191,8 +199,24 @@ public final class Groups {
         }
         group.queues().markAllChanged();
         group.markChanged();
-        groups.remove(group.groupId());
         deleted.add(group.groupId());
+        remove(group);
+    }
+
+    private void remove(GroupMachine group) {
+        if (groups.find(group.groupId()) == null) {
+            return;
+        }
+        groups.remove(group.groupId());
+        ledgers.addGroups(group.tenantId(), -1);
+        if (shardContext.has(FormatFeature.KEPT_GRACE)) {
+            for (LongIterator oldest = deleted.iterator(); deleted.size() > MAX_DELETED_IDS && oldest.hasNext(); ) {
+                // A replica that loads a snapshot would add the id of a group that is still here again.
+                if (groups.find(oldest.nextLong()) == null) {
+                    oldest.remove();
+                }
+            }
+        }
     }
 
     /** Returns a FAN_OUT command for each group whose topics need a further command to finish their dispatch. */
@@ -246,6 +270,7 @@ public final class Groups {
                 group.footprint().addToLedger();
             }
         }
+        ledgers.removeIfUnused(tenantId);
     }
 
     /**

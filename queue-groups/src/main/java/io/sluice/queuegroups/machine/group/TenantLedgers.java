@@ -12,6 +12,7 @@ import io.sluice.queuegroups.machine.store.SoftDeletedUsage;
 import io.sluice.queuegroups.machine.store.TenantLedger;
 import io.sluice.queuegroups.machine.store.TenantUsage;
 import io.sluice.queuegroups.machine.store.UnthrottledGrowth;
+import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ public final class TenantLedgers {
     final PinTable pins = new PinTable();
     private final ShardTotals totals = new ShardTotals();
     private final Long2ObjectLinkedOpenHashMap<TenantLedger> tenants = new Long2ObjectLinkedOpenHashMap<>();
+    private final Long2IntOpenHashMap groupCounts = new Long2IntOpenHashMap();
 
     private final IndexPages pages;
 
@@ -43,7 +45,24 @@ public final class TenantLedgers {
         return tenants.computeIfAbsent(tenantId, id -> new TenantLedger(id, pins, totals, pages));
     }
 
-    /** Returns the tenant's ledger, or null if nothing has created one yet. */
+    /** Counts a group that was added to the shard (1) or removed from it (-1). */
+    void addGroups(long tenantId, int more) {
+        groupCounts.addTo(tenantId, more);
+        removeIfUnused(tenantId);
+    }
+
+    /** Removes the ledger if a replica that loads a snapshot would not have it. */
+    void removeIfUnused(long tenantId) {
+        if (groupCounts.get(tenantId) == 0) {
+            groupCounts.remove(tenantId);
+            TenantLedger ledger = tenants.get(tenantId);
+            if (ledger != null && ledger.grantedRuns() == 0) {
+                tenants.remove(tenantId);
+            }
+        }
+    }
+
+    /** Returns the tenant's ledger, or null if it has neither a group nor a grant in this shard. */
     @Nullable
     TenantLedger find(long tenantId) {
         return tenants.get(tenantId);
@@ -59,6 +78,7 @@ public final class TenantLedgers {
      */
     public void grant(GrantUnackedCommand grant) {
         getOrCreate(grant.tenantId()).setGrantedRuns(grant.runCount());
+        removeIfUnused(grant.tenantId());
     }
 
     /** Writes the unsettled runs granted to each tenant. A snapshot contains no other part of a ledger. */

@@ -6,6 +6,7 @@ import io.sluice.queuegroups.shard.replica.ApplySample;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 
 /**
  * Converts measured apply time into bytes, which are the unit of slices, entries and allowances (ADR 0235).
@@ -14,7 +15,7 @@ import java.util.Map;
  * commands of its tenant and type took. The tenant's allowance is charged afterwards, with the measured time.
  *
  * <p><em>Invariants:</em> an estimate falls only when further commands are measured, or when its tenant has been idle
- * for an hour. The node's own commands cost no time. <em>Confined to:</em> the shard's context.
+ * for an hour or was deleted. The node's own commands cost no time. <em>Confined to:</em> the shard's context.
  */
 final class ApplyCosts {
     /**
@@ -114,6 +115,10 @@ final class ApplyCosts {
             otherRequestMs = lastRequestMs;
         }
         lastRequestMs = nowMs;
+    }
+
+    void forgetTenants(LongPredicate which) {
+        accounts.keySet().removeIf(which);
     }
 
     /** The time that the command is expected to take, in bytes. */

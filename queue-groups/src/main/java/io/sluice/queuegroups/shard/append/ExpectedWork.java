@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.command.SettleCommand;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import it.unimi.dsi.fastutil.longs.LongOpenHashSet;
+import java.util.function.LongPredicate;
 
 /**
  * Estimates what the commands of consumers cost in addition to their size. A SUBSCRIBE has a hundred bytes, but may
@@ -66,6 +67,10 @@ final class ExpectedWork {
         } else {
             runs.put(tenantId, now);
         }
+    }
+
+    void forgetTenants(LongPredicate which) {
+        runs.keySet().removeIf(which);
     }
 
     /** An entry was applied in which selectors took so many steps for one PUBLISH of the tenant. */

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.shard.replica.ApplySample;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -233,6 +234,12 @@ public final class FairQueue {
     /** See {@link ExpectedWork#applied}. */
     public void applied(long tenantId, int maxRuns) {
         work.applied(tenantId, maxRuns);
+    }
+
+    /** Drops the estimates for the tenants with these ids. */
+    public void forgetTenants(LongPredicate which) {
+        times.forgetTenants(which);
+        work.forgetTenants(which);
     }
 
     /** See {@link ExpectedWork#fadeRouting}. */

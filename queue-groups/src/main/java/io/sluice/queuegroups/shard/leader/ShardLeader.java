@@ -28,6 +28,7 @@ import io.vertx.core.WorkerExecutor;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private final ShardMeters meters;
     private final WorkerExecutor worker;
     private Runnable afterEntry = () -> {};
+    private LongPredicate deletedTenants = tenantId -> false;
     private boolean closing;
     private boolean counting;
     private long grantedAtCount = -1;
@@ -168,6 +170,11 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     /** Runs the task whenever an entry of this leader was applied. */
     public void afterEachEntry(Runnable task) {
         afterEntry = task;
+    }
+
+    /** After each deletion of a group, the estimates for the tenants with these ids are dropped. */
+    public void forgetTenants(LongPredicate deleted) {
+        deletedTenants = deleted;
     }
 
     /** Commands of a gateway loop. */
@@ -418,6 +425,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
                 queue.routed(tenantId, use.maxSteps());
                 meters.routed(tenantId, use);
             });
+            if (commands.stream().anyMatch(each -> each.command().type() == CommandType.DELETE_GROUP)) {
+                queue.forgetTenants(deletedTenants);
+            }
             afterEntry.run();
         } else {
             meters.failed(commands.size());

@@ -305,7 +305,9 @@ public final class ShardStateMachine implements LogStateMachine {
 
     private void publishStats() {
         clock.applied(machine.timeMs());
-        machine.ledgers().drainChangedCounts(counts::put);
+        machine.ledgers()
+                .drainChangedCounts((tenantId, now) ->
+                        counts.compute(tenantId, (id, before) -> now.equals(TenantCounts.NONE) ? null : now));
         nextDueMs = machine.nextDueMs();
         wantsLimits = wantsLimits(machine);
         machineVersion = machine.machineVersion();

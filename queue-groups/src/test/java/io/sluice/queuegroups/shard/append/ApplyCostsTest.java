@@ -1,5 +1,7 @@
 package io.sluice.queuegroups.shard.append;
 
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
+import io.sluice.queuegroups.api.ShardCommand;
 import static io.sluice.queuegroups.api.CommandType.PUBLISH;
 import static io.sluice.queuegroups.api.CommandType.TRANSACT;
 import static io.sluice.queuegroups.shard.append.TimedShard.MILLI_NS;
@@ -54,6 +56,18 @@ class ApplyCostsTest {
     void aRareNeighbourWaitsOnlyForALimitedTimeInFlight(int burstCount, long maxMs) {
         bursts(NOISY, TRANSACT, burstCount, 2 * MILLI_NS);
         assertThat(maxLatencyMs(3_000)).isLessThanOrEqualTo(maxMs);
+    }
+
+    @Test
+    void aDeletedTenantLeavesNoEstimate() {
+        ShardCommand command = new PurgeQueueCommand(1, 1, false).forGroup(NOISY, 1);
+        int unmeasuredBytes = shard.queue.timeBytes(command);
+        bursts(NOISY, command.type(), 20, 2 * MILLI_NS);
+        maxLatencyMs(50);
+        shard.queue.forgetTenants(tenantId -> tenantId == NEIGHBOUR);
+        assertThat(shard.queue.timeBytes(command)).isGreaterThan(unmeasuredBytes);
+        shard.queue.forgetTenants(tenantId -> tenantId == NOISY);
+        assertThat(shard.queue.timeBytes(command)).isLessThanOrEqualTo(unmeasuredBytes);
     }
 
     @Test

@@ -39,7 +39,7 @@ final class TimedShard implements Proposer.Listener {
     private long eventCount;
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNs).thenComparingLong(Event::number));
-    private final FairQueue queue = new FairQueue(16 << 10, this::weight, heavy);
+    final FairQueue queue = new FairQueue(16 << 10, this::weight, heavy);
     private final Vertx vertx = ProposerTest.fake(Vertx.class, call -> schedule((Long) call[0] * MILLI_NS, call[1]));
     private final Proposer proposer = new Proposer(
             ProposerTest.fake(Context.class, call -> call == null ? vertx : schedule(0, call[0])),
