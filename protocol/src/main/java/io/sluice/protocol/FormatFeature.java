@@ -246,7 +246,7 @@ public enum FormatFeature {
     REPEATED_OPERATOR_TOKENS(7),
     /** The leader pauses the waiting pull receives of a node that may be dead. */
     SILENT_GATEWAYS(7),
-    /** Deleted tenants without messages are purged first, and a grace period that an operator chose is never cut. */
+    /** A tenant's deletion records a chosen grace period, and what short-lived tenants leave is evicted first. */
     KEPT_GRACE(7),
     /** An outbox gets the room of a full queue before later publishes do. */
     OUTBOX_TURNS(7),

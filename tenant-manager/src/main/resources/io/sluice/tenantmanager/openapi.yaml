@@ -144,8 +144,10 @@ paths:
         - name: keepMs
           in: query
           description: >-
-            The grace period, 7 days by default. The tenant is erased early if the nodes run short of disk space or
-            memory. If they are short already, a request with this parameter is rejected with 409.
+            A grace period that is never cut short. If the nodes lack room for it, the request is rejected with 409.
+            Without this parameter the grace period is 7 days, and ends early if disk space or memory runs short. If
+            chosen grace periods fill the room, a tenant without messages is then purged at once, and the deletion of
+            any other is rejected with 409.
           schema:
             type: integer
             format: int64
@@ -306,7 +308,7 @@ paths:
     get:
       operationId: listPurgeReceipts
       x-permission: operator
-      summary: List the receipts of the last 10,000 tenant purges, newest first
+      summary: List up to 10,000 receipts of tenant purges, newest first
       parameters:
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/After"
@@ -6212,6 +6214,9 @@ components:
           $ref: "#/components/schemas/Time"
         keptUntil:
           $ref: "#/components/schemas/Time"
+        guaranteed:
+          type: boolean
+          description: Whether its grace period was chosen with `keepMs`, so that it is never purged early.
         purged:
           $ref: "#/components/schemas/Time"
         groupCount:

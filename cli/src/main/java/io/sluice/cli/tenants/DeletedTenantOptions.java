@@ -58,7 +58,9 @@ final class DeletedTenantOptions {
         if (answer.has("kept")) {
             return "deleted " + name + "; `sluice tenant undelete " + name + "` restores it until "
                     + answer.at("/kept/keptUntil").asText()
-                    + ", but it is purged earlier if disk space or memory runs short";
+                    + (answer.at("/kept/guaranteed").asBoolean()
+                            ? ""
+                            : ", but it is purged earlier if disk space or memory runs short");
         }
         JsonNode receipt = answer.path("receipt");
         return receipt.isMissingNode()

@@ -151,7 +151,7 @@ public final class TenantCommand extends CommandGroup {
     @Command(
             description = {
                 "Delete a tenant. Its name is free at once, and you can undelete the tenant during a grace period.",
-                "If disk space or memory runs short, the tenant is erased early, so export any data that you need."
+                "Without --keep, the tenant is erased early if disk space or memory runs short."
             })
     void delete(
             @Mixin AdminOptions admin,

@@ -111,6 +111,7 @@ public final class ControlMachine {
             // The other tenant must not learn the name of the API key, or the address.
             state.record(new ControlEntry(entry.timeMs(), AuditRecord.NODES, "", "", notice), notice.details(), "done");
         }
+        pending.afterAudit.forEach(Runnable::run);
         return new Applied(done, touched(pending));
     }
 

@@ -92,10 +92,20 @@ public final class DefinitionHeap {
         count(state.tenants().keySet());
     }
 
-    /** What a purge would free on this node. */
-    public long keptBytes(TenantRecord deleted) {
-        return DefinitionSizes.inControl(deleted)
-                + Math.max(account.heldBytes(deleted.id()), DefinitionSizes.inShards(deleted));
+    /**
+     * The heap that the tenant takes once it is deleted, when its clients and its in-memory groups are gone.
+     *
+     * @param reportedBytes its heap in the shards, if this node does not replicate all of them; else 0
+     */
+    public long keptBytes(TenantRecord tenant, long reportedBytes) {
+        long heldBytes = account.heldBytes(tenant.id());
+        for (HeapUse passing : List.of(HeapUse.CLIENTS, HeapUse.BUFFERS, HeapUse.MEMORY_GROUPS)) {
+            heldBytes -= account.heldBytes(tenant.id(), passing);
+        }
+        long controlBytes = DefinitionSizes.inControl(tenant);
+        // The account includes the definitions in the control state only while the tenant lives.
+        long shardBytes = state.tenant(tenant.id()) == null ? heldBytes : heldBytes - controlBytes;
+        return controlBytes + Math.max(Math.max(shardBytes, reportedBytes), DefinitionSizes.inShards(tenant));
     }
 
     /** Charges nothing. */

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.UsePage;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -59,6 +60,11 @@ public final class RecentLogins {
         long nowMs = steadyMs.getAsLong();
         boolean forgot = byHolder.values().removeIf(times -> nowMs - times.usedMs >= UsePage.WINDOW_MS);
         return forgot || byHolder.values().stream().anyMatch(times -> times.usedMs - times.savedMs >= RESAVE_MS);
+    }
+
+    /** Forgets the tenants with these ids. The next {@link #save} leaves them out. */
+    public void forgetTenants(LongPredicate which) {
+        byHolder.keySet().removeIf(holder -> which.test(holder.tenantId));
     }
 
     /** A line for each key. They hold ages, so the time in which the node is down does not count. */

@@ -310,6 +310,15 @@ public final class TenantDirectory implements Directory {
         return recent;
     }
 
+    /** Whether this node has applied the tenant's creation and its purge. */
+    public boolean wasPurged(long tenantId) {
+        long index = completeIndex;
+        return ControlState.indexOf(tenantId) <= index
+                && state.tenant(tenantId) == null
+                && !state.offboarding().mayReturn(tenantId)
+                && state.lastIndex() == index;
+    }
+
     /** Leaves device keys out, since a tenant may have very many. */
     public void noteUse(long tenantId, String keyName) {
         TenantEntry entry = byId.get(tenantId);

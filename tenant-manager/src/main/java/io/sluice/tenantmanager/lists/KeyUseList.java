@@ -149,6 +149,7 @@ public final class KeyUseList {
     /** A key counts as used for as long as it has a connection. */
     private void upkeep(KeyUseStore store) {
         forEachLogin(directory::noteUse);
+        recent.forgetTenants(directory::wasPurged);
         if (recent.sweep()) {
             save(store);
         }

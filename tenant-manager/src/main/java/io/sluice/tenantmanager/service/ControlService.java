@@ -18,8 +18,6 @@ import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ClientMade;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import io.sluice.tenantmanager.control.state.ControlState;
-import io.sluice.tenantmanager.control.tenants.TenantContents;
-import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.directory.KeyRing;
 import io.sluice.tenantmanager.directory.SigningSecrets;
 import io.sluice.tenantmanager.directory.TenantDirectory;
@@ -107,7 +105,7 @@ public final class ControlService implements AutoCloseable {
         this.reconciler = new Reconciler(vertx, definitions, this::confirm, this::callOff);
         this.partitionUpkeep = new PartitionUpkeep(vertx, definitions);
         this.upkeep = new SecretUpkeep(vertx, state, secrets, this::nowMs, this::proposeOwn);
-        this.purger = new TenantPurger(parts, state, heap, this::nowMs, this::proposeOwn);
+        this.purger = new TenantPurger(parts, node, state, heap, this::nowMs, this::proposeOwn);
         this.eraser = new ItemEraser(parts, state, this::nowMs, this::proposeOwn);
         this.storageKeys = new KeyRing(state, parts.keys());
         this.keyUpkeep = new StorageKeyUpkeep(vertx, state, storageKeys, this::proposeOwn);
@@ -200,9 +198,8 @@ public final class ControlService implements AutoCloseable {
         return directory;
     }
 
-    /** Names the tenants that would be purged early if this one were deleted now, with reasons; empty if none. */
-    public Future<String> purgesIfDeleted(TenantRecord tenant, @Nullable TenantContents contents) {
-        return purger.purgesIfDeleted(tenant, contents);
+    public TenantPurger purger() {
+        return purger;
     }
 
     public SiblingDefinitions definitions() {

@@ -40,4 +40,12 @@ class RecentLoginsTest {
         recent.note(1, "app");
         assertThat(recent.sweep()).isTrue();
     }
+
+    @Test
+    void aPurgedTenantIsForgottenAtOnce() {
+        recent.note(1, "app");
+        recent.note(2, "app");
+        recent.forgetTenants(tenantId -> tenantId == 1);
+        assertThat(recent.save()).containsExactly("2 0 app");
+    }
 }

@@ -44,6 +44,7 @@ public final class AdminServer implements AutoCloseable {
     public final SomeClients clients = new SomeClients();
     public final CountingMeters meters = new CountingMeters();
     public final TenantManager manager;
+    public final HeapAccount heap;
     public final DescribedAnswers described = new DescribedAnswers();
 
     private final HttpServer server;
@@ -61,8 +62,9 @@ public final class AdminServer implements AutoCloseable {
 
         this.log = log;
         cluster = new OneNode(aheadMs);
-        manager = TenantManager.start(
-                environment(log, vertx, shards, cluster, meters, secret), new AdminSettings(TOKEN, MAX_BODY_BYTES));
+        TenantManagerEnvironment environment = environment(log, vertx, shards, cluster, meters, secret);
+        heap = environment.heap();
+        manager = TenantManager.start(environment, new AdminSettings(TOKEN, MAX_BODY_BYTES));
         cluster.beginTime();
         manager.showClients(clients);
         Router router = manager.adminRoutes(description(vertx));

@@ -1,6 +1,7 @@
 package io.sluice.tenantmanager.control.command;
 
 import io.sluice.protocol.FormatFeature;
+import io.sluice.tenantmanager.control.tenants.GraceTerms;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,29 @@ public sealed interface OffboardingCommand extends ControlCommand {
         }
     }
 
-    /** @param keepMs the grace period; 0 purges at once */
+    /**
+     * Deletes a tenant.
+     *
+     * @param keepMs the grace period; 0 purges at once
+     * @param terms null before {@code KEPT_GRACE}
+     * @param reason why it is purged at once, for the receipt; null if that was requested, or without terms
+     */
     record RetireTenant(
-            String tenant, long keepMs, @Nullable TenantContents contents) implements OffboardingCommand {
+            String tenant,
+            long keepMs,
+            @Nullable TenantContents contents,
+            @Nullable GraceTerms terms,
+            @Nullable String reason)
+            implements OffboardingCommand {
+        public RetireTenant(String tenant, long keepMs, @Nullable TenantContents contents) {
+            this(tenant, keepMs, contents, null, null);
+        }
+
+        @Override
+        public int since() {
+            return (terms == null ? FormatFeature.OFFBOARDING : FormatFeature.KEPT_GRACE).since();
+        }
+
         @Override
         public String action() {
             return "delete tenant";

@@ -82,6 +82,9 @@ public final class ChangeSet {
     /** Audit records for another tenant that the command concerns. */
     public final List<ControlCommand.Note> notices = new ArrayList<>();
 
+    /** Changes of the audit log, which run once it has the command's own record. */
+    public final List<Runnable> afterAudit = new ArrayList<>();
+
     public final Set<Long> droppedTasks = new LinkedHashSet<>();
     final Set<Long> touchedGroups = new LinkedHashSet<>();
     final List<Change> changes = new ArrayList<>();

@@ -12,6 +12,7 @@ import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -66,15 +67,17 @@ public final class OffboardingRules {
                 pending.identities.trustOf(tenant.name()),
                 signIn == null ? null : signIn.only(tenant.name()),
                 shard,
-                pending.placements.of(shard).pinned());
+                pending.placements.of(shard).pinned(),
+                retire.terms());
         Refused refused = TenantRules.remove(pending, tenant);
         if (refused != null) {
             return refused;
         }
         // Memory is too scarce to keep, and a restart empties these groups anyway.
         groupsIn(tenant, GroupStorage.MEMORY).forEach(group -> pending.deleteGroup(tenant, group));
+        ShortLivedMarks.deleted(pending, deleted);
         if (retire.keepMs() == 0) {
-            destroy(pending, deleted, PurgeReceipt.REQUESTED, null);
+            destroy(pending, deleted, Objects.requireNonNullElse(retire.reason(), PurgeReceipt.REQUESTED), null);
         } else {
             pending.offboarding.add(state -> state.keep(deleted));
         }
@@ -87,6 +90,7 @@ public final class OffboardingRules {
             return notKept(purge.account());
         }
         destroy(pending, deleted, purge.reason(), purge.contents());
+        ShortLivedMarks.purged(pending, deleted);
         pending.changes.add(Change.delete("data of account " + purge.account() + " (" + purge.reason() + ")"));
         return null;
     }
@@ -107,7 +111,8 @@ public final class OffboardingRules {
                 tenant.homeGroups().size(),
                 tenant.queueCount(),
                 tenant.keys().size(),
-                contents == null ? deleted.contents() : contents);
+                contents == null ? deleted.contents() : contents,
+                ShortLivedMarks.messages(pending.state(), deleted));
         pending.offboarding.add(state -> state.add(receipt));
     }
 

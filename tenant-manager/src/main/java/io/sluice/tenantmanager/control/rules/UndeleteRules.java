@@ -40,6 +40,7 @@ final class UndeleteRules {
         pending.tenant = tenant;
         pending.offboarding.add(state -> state.undelete(tenant.id(), pending.timeMs()));
         pending.changes.add(Change.create("tenant " + name + " from account " + tenant.account()));
+        ShortLivedMarks.undeleted(pending, deleted);
         restoreLogins(pending, deleted, name);
         RoleRules.reclaim(pending, tenant, deleted.dedicatedShard(), deleted.pinned());
         return null;

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest changes and refused attempts, by sequence.
@@ -31,6 +33,13 @@ final class AuditLog {
     /** See {@link AuditPool#addFairly}. */
     boolean addFairly(AuditRecord record, boolean act) {
         return poolOf(record).addFairly(record, act);
+    }
+
+    /** See {@link ControlState#markAudit}. */
+    void mark(Predicate<AuditRecord> which, @Nullable Long shortLivedMessages) {
+        for (AuditRecord record : records.values().stream().filter(which).toList()) {
+            poolOf(record).replace(record.withShortLivedMessages(shortLivedMessages));
+        }
     }
 
     private AuditPool poolOf(AuditRecord record) {

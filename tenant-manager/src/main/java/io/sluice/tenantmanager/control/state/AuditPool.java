@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.state;
 
+import io.sluice.tenantmanager.control.tenants.ShortLived;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -75,9 +76,13 @@ final class AuditPool {
         if (own.size() > maxCountOfOwner) {
             List<AuditRecord> ownAttempts =
                     own.stream().filter(each -> !each.changedSomething()).toList();
-            return ofLargestShare(ownAttempts.isEmpty() ? own : ownAttempts);
+            return ownAttempts.isEmpty()
+                    ? ShortLived.firstToEvict(own).orElseGet(() -> ofLargestShare(own))
+                    : ofLargestShare(ownAttempts);
         }
-        return ofLargestShare(attempts.isEmpty() ? largest(byOwner.values()) : largest(attempts.values(), owner));
+        return attempts.isEmpty()
+                ? ShortLived.firstToEvict(all.values()).orElseGet(() -> ofLargestShare(largest(byOwner.values())))
+                : ofLargestShare(largest(attempts.values(), owner));
     }
 
     /** Follows the largest branch of {@link AuditRecord#share} to its end, and returns the oldest record there. */
@@ -110,12 +115,25 @@ final class AuditPool {
         return own;
     }
 
+    /** Replaces the record that has the same sequence. */
+    void replace(AuditRecord record) {
+        log.put(record.sequence(), record);
+        all.put(record.sequence(), record);
+        attempts.replace(record.sequence(), record);
+        List<AuditRecord> own = Objects.requireNonNull(byOwner.get(owner.apply(record)));
+        own.set(indexIn(own, record), record);
+    }
+
+    private static int indexIn(List<AuditRecord> own, AuditRecord record) {
+        return Collections.binarySearch(own, record, Comparator.comparingLong(AuditRecord::sequence));
+    }
+
     private void remove(AuditRecord record) {
         log.remove(record.sequence());
         all.remove(record.sequence());
         attempts.remove(record.sequence());
         List<AuditRecord> own = Objects.requireNonNull(byOwner.get(owner.apply(record)));
-        own.remove(Collections.binarySearch(own, record, Comparator.comparingLong(AuditRecord::sequence)));
+        own.remove(indexIn(own, record));
         if (own.isEmpty()) {
             byOwner.remove(owner.apply(record));
         }

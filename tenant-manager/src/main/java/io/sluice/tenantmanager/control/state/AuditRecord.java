@@ -1,5 +1,6 @@
 package io.sluice.tenantmanager.control.state;
 
+import io.sluice.tenantmanager.control.tenants.ShortLived;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,9 @@ public record AuditRecord(
         String target,
         String what,
         String result,
-        @Nullable List<String> makers) {
+        @Nullable List<String> makers,
+        @Nullable Long shortLivedMessages)
+        implements ShortLived {
     /** How {@code who} begins for a tenant's key. */
     public static final String KEY = "key ";
 
@@ -37,6 +40,9 @@ public record AuditRecord(
     /** Further such actions. They stand apart, since {@link #ON_TENANTS} decides which records the machine evicts. */
     private static final List<String> ON_LIMITS = List.of("patch limit rules", "expire limit rules");
 
+    /** Further such actions, which the tenant's own list of records leaves out. */
+    private static final List<String> ON_KEYS_AND_IMPORTS = List.of("make device keys", "begin import", "import keys");
+
     public AuditRecord(
             long sequence,
             long timeMs,
@@ -46,7 +52,16 @@ public record AuditRecord(
             String target,
             String what,
             String result) {
-        this(sequence, timeMs, who, from, action, target, what, result, null);
+        this(sequence, timeMs, who, from, action, target, what, result, null, null);
+    }
+
+    AuditRecord withShortLivedMessages(@Nullable Long messages) {
+        return new AuditRecord(sequence, timeMs, who, from, action, target, what, result, makers, messages);
+    }
+
+    /** As {@link #isAbout}, and also true for the other actions whose target is a tenant. */
+    public boolean concerns(String tenant) {
+        return isAbout(tenant) || (target.equals(tenant) && ON_KEYS_AND_IMPORTS.contains(action));
     }
 
     /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -313,13 +314,19 @@ public final class ControlState {
                 command.target(),
                 cut(what),
                 cut(result),
-                fair ? KeyLineage.makers(tenant(AuditRecord.tenantIn(command.target())), entry.who()) : null);
+                fair ? KeyLineage.makers(tenant(AuditRecord.tenantIn(command.target())), entry.who()) : null,
+                null);
         if (!fair) {
             audit.addInOrder(record);
         } else if (!audit.addFairly(record, command.isAct())) {
             return;
         }
         counters = new Counters(c.lastIndex(), c.timeMs(), sequence, c.placed());
+    }
+
+    /** Sets {@link AuditRecord#shortLivedMessages} of the records that match. */
+    public void markAudit(Predicate<AuditRecord> which, @Nullable Long shortLivedMessages) {
+        audit.mark(which, shortLivedMessages);
     }
 
     /** Takes a record of an archive under its own sequence, unless this log is past that. */

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param contents at its deletion; null if a shard did not answer
  * @param signIn the provider at its deletion, with only the grants for this tenant
  * @param dedicatedShard -1 if it had none
+ * @param terms null if it was deleted before {@code KEPT_GRACE}
  */
 public record DeletedTenant(
         TenantRecord record,
@@ -20,15 +21,26 @@ public record DeletedTenant(
         ClientTrust trust,
         @Nullable SignInProvider signIn,
         int dedicatedShard,
-        boolean pinned) {
+        boolean pinned,
+        @Nullable GraceTerms terms) {
+
+    /** Whether an operator chose its grace period. Without terms, that is assumed for any length but the default. */
+    public boolean hasChosenGrace() {
+        return terms == null ? purgeMs - deletedMs != Offboarding.DEFAULT_KEEP_MS : terms.chosen();
+    }
+
+    /** See {@link ShortLived}. */
+    public boolean wasShortLived() {
+        return (hasChosenGrace() ? purgeMs : deletedMs) - record.createdMs() < ShortLived.MAX_LIFE_MS;
+    }
 
     public DeletedTenant with(TenantRecord changed) {
         return new DeletedTenant(
-                changed, deletedMs, deletedBy, purgeMs, contents, trust, signIn, dedicatedShard, pinned);
+                changed, deletedMs, deletedBy, purgeMs, contents, trust, signIn, dedicatedShard, pinned, terms);
     }
 
     public DeletedTenant keptLonger(long moreMs) {
         return new DeletedTenant(
-                record, deletedMs, deletedBy, purgeMs + moreMs, contents, trust, signIn, dedicatedShard, pinned);
+                record, deletedMs, deletedBy, purgeMs + moreMs, contents, trust, signIn, dedicatedShard, pinned, terms);
     }
 }

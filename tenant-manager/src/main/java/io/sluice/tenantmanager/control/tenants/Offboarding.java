@@ -65,6 +65,21 @@ public final class Offboarding {
                 .orElse(null);
     }
 
+    /** Counts its messages with those of its deleted items. Returns {@link Long#MAX_VALUE} if a count is unknown. */
+    public long messagesOf(DeletedTenant tenant) {
+        if (tenant.contents() == null) {
+            return Long.MAX_VALUE;
+        }
+        long messages = tenant.contents().messages();
+        for (DeletedItem item : items.of(tenant.record().id()).values()) {
+            if (item.contents() == null) {
+                return Long.MAX_VALUE;
+            }
+            messages += item.contents().messages();
+        }
+        return messages;
+    }
+
     /** Whether a tenant that a directory lacks still has its groups: it is kept, or was just undeleted. */
     public boolean mayReturn(long tenantId) {
         return kept.containsKey(tenantId) || undeletedMs.containsKey(tenantId);
@@ -75,7 +90,7 @@ public final class Offboarding {
         return undeletedMs.getOrDefault(tenant.id(), tenant.createdMs());
     }
 
-    /** The newest ones, by sequence. */
+    /** By sequence. */
     public NavigableMap<Long, PurgeReceipt> receipts() {
         return Collections.unmodifiableNavigableMap(receipts);
     }
@@ -106,7 +121,9 @@ public final class Offboarding {
     public void add(PurgeReceipt receipt) {
         receipts.put(receipt.sequence(), receipt);
         if (receipts.size() > MAX_RECEIPTS) {
-            receipts.pollFirstEntry();
+            receipts.remove(ShortLived.firstToEvict(receipts.values())
+                    .map(PurgeReceipt::sequence)
+                    .orElseGet(receipts::firstKey));
         }
     }
 

@@ -19,6 +19,8 @@ public record PurgeReceipt(
         int groupCount,
         int queueCount,
         int keyCount,
-        @Nullable TenantContents contents) {
+        @Nullable TenantContents contents,
+        @Nullable Long shortLivedMessages)
+        implements ShortLived {
     public static final String REQUESTED = "requested";
 }

@@ -4,8 +4,10 @@ import io.sluice.protocol.FormatFeature;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.command.OffboardingCommand.RetireTenant;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
+import io.sluice.tenantmanager.control.tenants.GraceTerms;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
@@ -19,6 +21,8 @@ import io.sluice.tenantmanager.rest.request.Request;
 import io.sluice.tenantmanager.rest.request.Views;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.inspect.ContentCounter;
+import io.sluice.tenantmanager.service.upkeep.TenantPurger.Fate;
+import io.sluice.tenantmanager.service.upkeep.TenantPurger.Forecast;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -78,26 +82,49 @@ public final class OffboardingHandlers {
         // The log decides whether it exists, since this replica may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
-        counted.onSuccess(contents ->
-                retire(request, known, new OffboardingCommand.RetireTenant(name, keepMs, contents.orElse(null))));
-    }
-
-    /** Without keepMs, lack of room is no reason to refuse: released programs delete tenants to get room. */
-    private void retire(Request request, @Nullable TenantRecord known, OffboardingCommand.RetireTenant command) {
-        Future<String> purges = known == null || command.keepMs() == 0
-                ? Future.succeededFuture("")
-                : control.purgesIfDeleted(known, command.contents());
-        purges.onFailure(failure -> request.ctx().fail(failure)).onSuccess(names -> {
-            if (!names.isEmpty() && request.parameter("keepMs") != null) {
-                request.refuse(NodeHandlers.conflict("the nodes lack room to keep the data, and would purge " + names
-                        + " at once: make room first, or export the tenant and delete it with --purge"));
+        counted.map(contents -> contents.orElse(null)).onSuccess(contents -> {
+            if (known == null || purge) {
+                changes.run(request, new RetireTenant(name, keepMs, contents), done -> deleted(name, known, done));
                 return;
             }
-            changes.run(request, command, done -> {
-                JsonObject answer = deleted(command.tenant(), known, done);
-                return names.isEmpty() ? answer : answer.put("warning", "the nodes lack room, and now purge " + names);
-            });
+            (contents == null || contents.messages() == 0 ? Future.succeededFuture(0L) : counter.heapBytes(known))
+                    .map(heapBytes -> new GraceTerms(timed, heapBytes))
+                    .compose(terms -> control.purger()
+                            .forecast(known, contents, terms)
+                            .onSuccess(forecast -> retire(
+                                    request, known, new RetireTenant(name, keepMs, contents, terms, null), forecast)))
+                    .onFailure(failure -> request.ctx().fail(failure));
         });
+    }
+
+    private void retire(Request request, TenantRecord tenant, RetireTenant wanted, Forecast forecast) {
+        if (forecast.fate() == Fate.REFUSED) {
+            request.refuse(NodeHandlers.conflict(lackOfRoom(tenant, forecast)));
+            return;
+        }
+        boolean purged = forecast.fate() == Fate.PURGED;
+        long keepMs = purged ? 0 : wanted.keepMs();
+        RetireTenant command = state.has(FormatFeature.KEPT_GRACE)
+                ? new RetireTenant(
+                        tenant.name(), keepMs, wanted.contents(), wanted.terms(), purged ? forecast.reason() : null)
+                : new RetireTenant(tenant.name(), keepMs, wanted.contents());
+        String warning = purged
+                ? "it has no messages and the nodes lack room, so it is purged at once and cannot be undeleted"
+                : "the nodes lack room, and now purge " + forecast.purges();
+        if (request.dryRun() && !forecast.purges().isEmpty()) {
+            request.warn("the nodes lack room, and would purge " + forecast.purges());
+        }
+        changes.run(request, command, done -> {
+            JsonObject answer = deleted(tenant.name(), tenant, done);
+            return forecast.purges().isEmpty() ? answer : answer.put("warning", warning);
+        });
+    }
+
+    private static String lackOfRoom(TenantRecord tenant, Forecast forecast) {
+        return "the nodes lack room to keep tenant '" + tenant.name() + "' for its grace period (" + forecast.reason()
+                + "), and never cut short a grace period that was chosen with --keep: make room with `sluice tenant"
+                + " purge` for a tenant that `sluice tenant deleted` lists, or with more disk space or SLUICE_HEAP; or"
+                + " export the tenant and delete it with --purge";
     }
 
     private JsonObject deleted(String name, @Nullable TenantRecord tenant, Done done) {
@@ -179,6 +206,7 @@ public final class OffboardingHandlers {
                         .put("deleted", Views.time(deleted.deletedMs()))
                         .put("deletedBy", deleted.deletedBy())
                         .put("keptUntil", Views.time(deleted.purgeMs()))
+                        .put("guaranteed", deleted.hasChosenGrace())
                         .put("groupCount", tenant.homeGroups().size())
                         .put("queueCount", tenant.queueCount())
                         .put("keyCount", tenant.keys().size()));

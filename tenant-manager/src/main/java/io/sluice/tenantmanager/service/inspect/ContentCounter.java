@@ -52,6 +52,23 @@ public final class ContentCounter {
         return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).map(Optional::of).otherwise(Optional.empty());
     }
 
+    /** The heap that the tenant's groups on disk take in their shards, or 0 if a shard does not answer in time. */
+    public Future<Long> heapBytes(TenantRecord tenant) {
+        Surveys surveys = new Surveys(state, shards);
+        Future<Long> total = Future.succeededFuture(0L);
+        for (GroupRecord group : tenant.groups().values()) {
+            if (group.ready() && !ShardNumbers.isMemoryShard(group.shard())) {
+                total = total.compose(sum -> surveys.all(group)
+                        .map(survey -> sum
+                                + survey.groupHeapBytes()
+                                + survey.queues().stream()
+                                        .mapToLong(QueueSurvey.Surveyed::heapBytes)
+                                        .sum()));
+            }
+        }
+        return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwise(0L);
+    }
+
     /** Messages count in the order in which they move: from delayed exchanges through outboxes to queues. */
     private Future<Long> delayed(TenantRecord tenant) {
         Surveys surveys = new Surveys(state, shards);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -32,8 +33,14 @@ final class EraseChoice {
      * @param heapBytes what all kept items may take
      * @param freeDiskBytes on the fullest node
      * @param storageQuota of the tenant with that id; negative for none
+     * @param shortLived whether the tenant with that id is deleted, and was short-lived
      */
-    record Room(long heapBytes, long freeDiskBytes, boolean diskShort, LongUnaryOperator storageQuota) {}
+    record Room(
+            long heapBytes,
+            long freeDiskBytes,
+            boolean diskShort,
+            LongUnaryOperator storageQuota,
+            LongPredicate shortLived) {}
 
     /** The items of one tenant, in the order in which they give way. */
     private record Holding(ArrayDeque<DeletedItem> items, long size) {}
@@ -58,6 +65,18 @@ final class EraseChoice {
     }
 
     private void fit(Room room) {
+        Map<Boolean, List<DeletedItem>> byShortLived = items.stream()
+                .filter(item -> !chosen.containsKey(item))
+                .collect(Collectors.partitioningBy(item -> room.shortLived.test(item.tenantId())));
+        long othersBytes = byShortLived.getOrDefault(false, List.of()).stream()
+                .mapToLong(EraseChoice::heapBytes)
+                .sum();
+        // Each of many test tenants has little, so that the largest share would be a customer's.
+        trim(
+                byShortLived.getOrDefault(true, List.of()),
+                EraseChoice::heapBytes,
+                Math.max(0, room.heapBytes - othersBytes),
+                "memory needed");
         trim(items, EraseChoice::heapBytes, room.heapBytes, "memory needed");
         if (room.diskShort) {
             trim(

@@ -7,6 +7,7 @@ import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
+import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -187,7 +188,13 @@ public final class ItemEraser implements AutoCloseable {
                                 .mapToLong(ClusterView.Node::freeDiskBytes)
                                 .reduce(UNKNOWN_DISK_BYTES, Math::min),
                         nodes.stream().anyMatch(ClusterView.Node::diskShort),
-                        id -> storageQuota(tenants.get(id))));
+                        id -> storageQuota(tenants.get(id)),
+                        this::isDeletedAndShortLived));
+    }
+
+    private boolean isDeletedAndShortLived(long tenantId) {
+        DeletedTenant deleted = state.offboarding().kept().get(tenantId);
+        return deleted != null && deleted.wasShortLived();
     }
 
     private long storageQuota(@Nullable TenantRecord tenant) {

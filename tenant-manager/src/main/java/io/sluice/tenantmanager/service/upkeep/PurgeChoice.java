@@ -2,74 +2,163 @@ package io.sluice.tenantmanager.service.upkeep;
 
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The soft-deleted tenant to purge next, and the reason. A tenant is purged when its grace period has ended, or earlier
- * if active tenants need its heap or disk. Choosing has no side effects.
+ * Chooses the soft-deleted tenants to purge now. These are the ones whose grace period has ended, and further ones if
+ * active tenants need their heap or disk. It has no side effects, and an instance serves one choice.
+ *
+ * <p><em>Invariants:</em> a tenant with a chosen grace period is never purged early. Its heap and disk reduce the room
+ * of the others.
  */
-record PurgeChoice(DeletedTenant tenant, String reason) {
+final class PurgeChoice {
     private static final String DUE = "grace period ended";
+    private static final String HEAP = "memory needed for queues";
+    private static final String DISK = "disk space needed";
 
     /** Less would give no segment back. */
     private static final long KEPT_ON_SHORT_DISK_BYTES = 16 << 20;
 
     /** A crowded heap must not end the grace period of small tenants. */
     private static final int HEAP_PARTS_ALWAYS_KEPT = 64;
-    /** A reference takes about 6 bytes, so kept messages get a fortieth of the heap. */
-    private static final int HEAP_BYTES_A_MESSAGE = 256;
+
+    private final List<Kept> guaranteed = new ArrayList<>();
+    /** The tenants that may be purged early, by id. */
+    private final Map<Long, Kept> others = new LinkedHashMap<>();
+
+    private final List<Purge> purges = new ArrayList<>();
 
     /**
-     * @param keptBytes heap that a deleted tenant holds on this node
+     * A soft-deleted tenant.
+     *
+     * @param messages see {@code Offboarding.messagesOf}
+     * @param heapBytes what a purge would free
+     */
+    record Kept(DeletedTenant tenant, long messages, long heapBytes) {
+        long id() {
+            return tenant.record().id();
+        }
+
+        long deletedMs() {
+            return tenant.deletedMs();
+        }
+
+        long diskBytes() {
+            TenantContents contents = tenant.contents();
+            return contents == null ? 0 : contents.bytes();
+        }
+    }
+
+    /**
      * @param freeHeapBytes what living tenants leave of the heap account
      * @param freeDiskBytes on the fullest node
      */
-    record Room(
-            ToLongFunction<DeletedTenant> keptBytes,
-            long freeHeapBytes,
-            long heapBytes,
-            long freeDiskBytes,
-            boolean diskShort) {}
+    record Room(long freeHeapBytes, long heapBytes, long freeDiskBytes, boolean diskShort) {}
 
-    static Optional<PurgeChoice> next(List<DeletedTenant> kept, long nowMs, Room room) {
-        ToLongFunction<DeletedTenant> messages = each -> contents(each).messages();
-        ToLongFunction<DeletedTenant> bytes = each -> contents(each).bytes();
-        // The largest one is exempt: it fitted while it lived.
-        long maxMessages = largest(kept, messages) + room.heapBytes() / HEAP_BYTES_A_MESSAGE;
-        long maxHeapBytes = Math.max(room.heapBytes() / HEAP_PARTS_ALWAYS_KEPT, room.freeHeapBytes() / 2);
-        long maxBytes = room.diskShort() ? KEPT_ON_SHORT_DISK_BYTES : largest(kept, bytes) + room.freeDiskBytes();
-        return kept.stream()
-                .filter(each -> each.purgeMs() <= nowMs)
-                .findFirst()
-                .map(due -> new PurgeChoice(due, DUE))
-                .or(() -> over(kept, room.keptBytes(), maxHeapBytes, "memory needed for queues"))
-                .or(() -> over(kept, messages, maxMessages, "memory needed for messages"))
-                .or(() -> over(kept, bytes, maxBytes, "disk space needed"));
+    /** @param crowdedOut whether tenants with a chosen grace period take some of the room that it lacks */
+    record Purge(Kept kept, String reason, boolean crowdedOut) {
+        boolean isEarly() {
+            return !reason.equals(DUE);
+        }
     }
 
-    boolean isEarly() {
-        return !reason.equals(DUE);
+    private PurgeChoice() {}
+
+    /**
+     * Returns the purges in the order in which they should happen.
+     *
+     * @param added a tenant that is about to be deleted, or null. It is among the result if it does not fit, even with
+     *     a chosen grace period.
+     */
+    static List<Purge> of(List<Kept> kept, @Nullable Kept added, long nowMs, Room room) {
+        PurgeChoice choice = new PurgeChoice();
+        for (Kept each : kept) {
+            if (each.tenant.purgeMs() <= nowMs) {
+                choice.purges.add(new Purge(each, DUE, false));
+            } else if (each.tenant.hasChosenGrace()) {
+                choice.guaranteed.add(each);
+            } else {
+                choice.others.put(each.id(), each);
+            }
+        }
+        if (added != null) {
+            choice.others.put(added.id(), added);
+        }
+        choice.fitDisk(room);
+        choice.fitHeap(Math.max(room.heapBytes / HEAP_PARTS_ALWAYS_KEPT, room.freeHeapBytes / 2));
+        return choice.purges;
     }
 
-    private static TenantContents contents(DeletedTenant tenant) {
-        return Objects.requireNonNullElse(tenant.contents(), TenantContents.NONE);
+    /** Purges the oldest tenants of at least average size, since purging small ones would not help. */
+    private void fitDisk(Room room) {
+        long guaranteedBytes = sum(guaranteed, Kept::diskBytes);
+        while (true) {
+            long bytes = sum(others.values(), Kept::diskBytes);
+            // The largest one is exempt: it fitted while it lived.
+            long largestBytes = Math.max(largestOnDisk(guaranteed), largestOnDisk(others.values()));
+            long maxBytes = room.diskShort ? 0 : largestBytes + room.freeDiskBytes - guaranteedBytes;
+            if (bytes <= Math.max(maxBytes, KEPT_ON_SHORT_DISK_BYTES)) {
+                return;
+            }
+            Kept oldest = others.values().stream()
+                    .filter(each -> each.diskBytes() >= bytes / others.size())
+                    .min(Comparator.comparingLong(Kept::deletedMs))
+                    .orElseThrow();
+            purge(oldest, DISK, guaranteedBytes > 0);
+        }
     }
 
-    private static long largest(List<DeletedTenant> kept, ToLongFunction<DeletedTenant> size) {
-        return kept.stream().mapToLong(size).max().orElse(0);
+    private void fitHeap(long maxBytes) {
+        long roomBytes = maxBytes - sum(guaranteed, Kept::heapBytes);
+        List<Kept> inOrder = inOrderForHeap();
+        // No other tenant is purged in vain for one that can never fit.
+        inOrder.stream()
+                .filter(each -> each.heapBytes > roomBytes)
+                .forEach(each -> purge(each, HEAP, !guaranteed.isEmpty()));
+        long bytes = sum(others.values(), Kept::heapBytes);
+        for (Kept each : inOrder) {
+            if (bytes > roomBytes && others.containsKey(each.id())) {
+                purge(each, HEAP, !guaranteed.isEmpty());
+                bytes -= each.heapBytes;
+            }
+        }
     }
 
-    /** The oldest of at least average size, since purging small ones would not help. */
-    private static Optional<PurgeChoice> over(
-            List<DeletedTenant> kept, ToLongFunction<DeletedTenant> size, long max, String reason) {
-        long sum = kept.stream().mapToLong(size).sum();
-        return kept.stream()
-                .filter(each -> sum > max && size.applyAsLong(each) >= sum / kept.size())
-                .min(Comparator.comparingLong(DeletedTenant::deletedMs))
-                .map(oldest -> new PurgeChoice(oldest, reason));
+    /**
+     * The tenants with the fewest messages come first, and among equals the oldest. The latest deletion with messages
+     * comes late, since a mistake is mostly noticed soon. One that asks for a chosen grace period comes last.
+     */
+    private List<Kept> inOrderForHeap() {
+        long latestMs = others.values().stream()
+                .filter(each -> each.messages > 0)
+                .mapToLong(Kept::deletedMs)
+                .max()
+                .orElse(0);
+        return others.values().stream()
+                .sorted(Comparator.<Kept, Boolean>comparing(each -> each.tenant.hasChosenGrace())
+                        .thenComparing(each -> each.messages > 0 && each.deletedMs() == latestMs)
+                        .thenComparingLong(Kept::messages)
+                        .thenComparingLong(Kept::deletedMs))
+                .toList();
+    }
+
+    private void purge(Kept kept, String reason, boolean crowdedOut) {
+        others.remove(kept.id());
+        purges.add(new Purge(kept, reason, crowdedOut));
+    }
+
+    private static long largestOnDisk(Collection<Kept> some) {
+        return some.stream().mapToLong(Kept::diskBytes).max().orElse(0);
+    }
+
+    private static long sum(Collection<Kept> some, ToLongFunction<Kept> size) {
+        return some.stream().mapToLong(size).sum();
     }
 }

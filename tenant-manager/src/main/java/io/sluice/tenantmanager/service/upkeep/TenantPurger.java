@@ -8,13 +8,17 @@ import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
+import io.sluice.tenantmanager.control.tenants.GraceTerms;
+import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.inspect.ContentCounter;
+import io.sluice.tenantmanager.service.upkeep.PurgeChoice.Kept;
+import io.sluice.tenantmanager.service.upkeep.PurgeChoice.Purge;
 import io.sluice.tenantmanager.spi.ClusterView;
 import io.sluice.tenantmanager.spi.TenantManagerEnvironment;
 import io.vertx.core.Future;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,9 +39,11 @@ public final class TenantPurger implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.TenantPurger");
     private static final long LOOK_EVERY_MS = 1_000;
     private static final int MAX_AT_ONCE = 32;
+    private static final int MAX_NAMED = 10;
     private static final long UNKNOWN_DISK_BYTES = Long.MAX_VALUE / 2;
 
     private final TenantManagerEnvironment parts;
+    private final String self;
     private final ControlState state;
     private final LongSupplier nowMs;
     private final Function<ControlCommand, Future<ControlResult>> propose;
@@ -46,14 +52,34 @@ public final class TenantPurger implements AutoCloseable {
     private final long timer;
     private volatile boolean leads;
 
-    /** @param propose appends a command to the control log */
+    /** What becomes of a deletion. */
+    public enum Fate {
+        /** It is logged with its grace period. The tenant can still be among those that are purged next. */
+        KEPT,
+        /** The tenant has no messages and no room, and is purged at once. */
+        PURGED,
+        REFUSED
+    }
+
+    /**
+     * @param reason why the tenant itself has no room; empty if it has
+     * @param purges names the tenants that would be purged early, with reasons; empty if there are none
+     */
+    public record Forecast(Fate fate, String reason, String purges) {}
+
+    /**
+     * @param self id of this node; empty if it is alone
+     * @param propose appends a command to the control log
+     */
     public TenantPurger(
             TenantManagerEnvironment parts,
+            String self,
             ControlState state,
             DefinitionHeap memory,
             LongSupplier nowMs,
             Function<ControlCommand, Future<ControlResult>> propose) {
         this.parts = parts;
+        this.self = self;
         this.state = state;
         this.nowMs = nowMs;
         this.propose = propose;
@@ -65,15 +91,38 @@ public final class TenantPurger implements AutoCloseable {
         leads = now;
     }
 
-    public Future<String> purgesIfDeleted(TenantRecord tenant, @Nullable TenantContents contents) {
+    /** What would happen for lack of room if the tenant were deleted now. */
+    public Future<Forecast> forecast(TenantRecord tenant, @Nullable TenantContents contents, GraceTerms terms) {
         DeletedTenant deleted = new DeletedTenant(
-                tenant, nowMs.getAsLong(), "", Long.MAX_VALUE, contents, ClientTrust.NONE, null, -1, false);
-        return parts.vertx()
-                .executeBlocking(() -> choose(List.of(deleted)), false)
-                .map(chosen -> chosen.stream()
-                        .filter(PurgeChoice::isEarly)
-                        .map(each -> each.tenant().record().name() + " (" + each.reason() + ")")
-                        .collect(Collectors.joining(", ")));
+                tenant, nowMs.getAsLong(), "", Long.MAX_VALUE, contents, ClientTrust.NONE, null, -1, false, terms);
+        return parts.vertx().executeBlocking(() -> forecast(deleted), false);
+    }
+
+    private Forecast forecast(DeletedTenant deleted) {
+        List<Purge> early = choose(deleted).stream().filter(Purge::isEarly).toList();
+        Optional<Purge> own = early.stream()
+                .filter(each -> each.kept().id() == deleted.record().id())
+                .findAny();
+        if (own.isEmpty()) {
+            return new Forecast(Fate.KEPT, "", describe(early));
+        }
+        boolean empty = own.get().kept().messages() == 0;
+        Fate fate = empty ? Fate.PURGED : Fate.KEPT;
+        if (deleted.hasChosenGrace() || (!empty && own.get().crowdedOut())) {
+            fate = Fate.REFUSED;
+        }
+        return new Forecast(fate, own.get().reason(), describe(early));
+    }
+
+    /** Names the tenants with the most messages first. */
+    private static String describe(List<Purge> purges) {
+        String names = purges.stream()
+                .sorted(Comparator.comparingLong((Purge each) -> each.kept().messages())
+                        .reversed())
+                .limit(MAX_NAMED)
+                .map(each -> each.kept().tenant().record().name() + " (" + each.reason() + ")")
+                .collect(Collectors.joining(", "));
+        return purges.size() > MAX_NAMED ? names + " and " + (purges.size() - MAX_NAMED) + " more" : names;
     }
 
     private void look() {
@@ -81,7 +130,7 @@ public final class TenantPurger implements AutoCloseable {
             return;
         }
         parts.vertx()
-                .executeBlocking(() -> choose(List.of()), false)
+                .executeBlocking(() -> choose(null).stream().limit(MAX_AT_ONCE).toList(), false)
                 .compose(chosen ->
                         Future.join(chosen.stream().map(this::purge).toList()).map(chosen.size()))
                 .onComplete(count -> {
@@ -96,38 +145,43 @@ public final class TenantPurger implements AutoCloseable {
                 });
     }
 
-    private List<PurgeChoice> choose(List<DeletedTenant> added) {
+    private List<Purge> choose(@Nullable DeletedTenant added) {
         List<ClusterView.Node> nodes = parts.cluster().nodes().stream()
                 .filter(node -> node.alive() && node.freeDiskBytes() >= 0)
                 .toList();
-        List<DeletedTenant> left = new ArrayList<>(state.offboarding().kept().values());
-        left.addAll(added);
+        List<Kept> kept =
+                state.offboarding().kept().values().stream().map(this::measure).toList();
         HeapAccount heap = parts.heap();
         long livingBytes = heap.usedBytes()
                 - heap.heldBytes(HeapAccount.KEPT)
-                - left.stream()
-                        .mapToLong(each -> heap.heldBytes(each.record().id()))
-                        .sum();
+                - kept.stream().mapToLong(each -> heap.heldBytes(each.id())).sum()
+                - (added == null ? 0 : heap.heldBytes(added.record().id()));
         PurgeChoice.Room room = new PurgeChoice.Room(
-                each -> memory.keptBytes(each.record()),
                 heap.capacityBytes() - livingBytes,
                 Runtime.getRuntime().maxMemory(),
                 nodes.stream().mapToLong(ClusterView.Node::freeDiskBytes).reduce(UNKNOWN_DISK_BYTES, Math::min),
                 nodes.stream().anyMatch(ClusterView.Node::diskShort));
-        List<PurgeChoice> chosen = new ArrayList<>();
-        while (chosen.size() < MAX_AT_ONCE) {
-            Optional<PurgeChoice> next = PurgeChoice.next(left, nowMs.getAsLong(), room);
-            if (next.isEmpty()) {
-                break;
-            }
-            chosen.add(next.get());
-            left.remove(next.get().tenant());
-        }
-        return chosen;
+        return PurgeChoice.of(kept, added == null ? null : measure(added), nowMs.getAsLong(), room);
     }
 
-    private Future<ControlResult> purge(PurgeChoice choice) {
-        TenantRecord tenant = choice.tenant().record();
+    private Kept measure(DeletedTenant deleted) {
+        // This node's account has only the shards that it replicates.
+        boolean local = deleted.record().groups().values().stream()
+                .filter(group -> GroupStorage.of(group.shard()) == GroupStorage.DISK)
+                .allMatch(group -> replicates(group.shard()));
+        long reportedBytes =
+                local || deleted.terms() == null ? 0 : deleted.terms().heapBytes();
+        return new Kept(
+                deleted, state.offboarding().messagesOf(deleted), memory.keptBytes(deleted.record(), reportedBytes));
+    }
+
+    private boolean replicates(int shard) {
+        List<List<String>> replicas = state.cluster().replicas();
+        return self.isEmpty() || shard >= replicas.size() || replicas.get(shard).contains(self);
+    }
+
+    private Future<ControlResult> purge(Purge choice) {
+        TenantRecord tenant = choice.kept().tenant().record();
         LOG.atLevel(choice.isEarly() ? Level.WARN : Level.INFO)
                 .log("purging deleted tenant {} (account {}): {}", tenant.name(), tenant.account(), choice.reason());
         return new ContentCounter(state, parts.shards())
@@ -135,7 +189,7 @@ public final class TenantPurger implements AutoCloseable {
                 .map(contents -> new OffboardingCommand.PurgeTenant(
                         tenant.name(),
                         tenant.account(),
-                        choice.tenant().deletedMs(),
+                        choice.kept().deletedMs(),
                         choice.reason(),
                         contents.orElse(null)))
                 .compose(propose);

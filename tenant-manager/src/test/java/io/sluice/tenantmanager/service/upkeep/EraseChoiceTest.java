@@ -30,7 +30,10 @@ class EraseChoiceTest {
     }
 
     private List<Long> chosen(long nowMs, long heapBytes, boolean diskShort, long quota) {
-        return EraseChoice.of(items, nowMs, new EraseChoice.Room(heapBytes, AMPLE, diskShort, tenant -> quota))
+        return EraseChoice.of(
+                        items,
+                        nowMs,
+                        new EraseChoice.Room(heapBytes, AMPLE, diskShort, tenant -> quota, tenant -> tenant >= 100))
                 .keySet()
                 .stream()
                 .map(DeletedItem::id)
@@ -62,6 +65,15 @@ class EraseChoiceTest {
             add(1, 0, 10);
         }
         assertThat(chosen(0, 30, false, -1)).containsExactly(2L, 3L, 4L);
+    }
+
+    @Test
+    void deletedTestTenantsGiveWayBeforeACustomerThatHasMore() {
+        add(1, MB, 20);
+        for (int i = 0; i < 4; i++) {
+            add(100 + i, 0, 10 - i);
+        }
+        assertThat(chosen(0, 35, false, -1)).containsExactly(1L, 2L);
     }
 
     @Test
