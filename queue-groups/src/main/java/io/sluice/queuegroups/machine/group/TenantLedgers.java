@@ -12,7 +12,7 @@ import io.sluice.queuegroups.machine.store.SoftDeletedUsage;
 import io.sluice.queuegroups.machine.store.TenantLedger;
 import io.sluice.queuegroups.machine.store.TenantUsage;
 import io.sluice.queuegroups.machine.store.UnthrottledGrowth;
-import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
+import it.unimi.dsi.fastutil.longs.Long2IntLinkedOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ public final class TenantLedgers {
     final PinTable pins = new PinTable();
     private final ShardTotals totals = new ShardTotals();
     private final Long2ObjectLinkedOpenHashMap<TenantLedger> tenants = new Long2ObjectLinkedOpenHashMap<>();
-    private final Long2IntOpenHashMap groupCounts = new Long2IntOpenHashMap();
+    private final Long2IntLinkedOpenHashMap groupCounts = new Long2IntLinkedOpenHashMap();
 
     private final IndexPages pages;
 

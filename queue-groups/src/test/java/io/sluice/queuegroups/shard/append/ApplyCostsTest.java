@@ -1,13 +1,13 @@
 package io.sluice.queuegroups.shard.append;
 
-import io.sluice.queuegroups.api.command.PurgeQueueCommand;
-import io.sluice.queuegroups.api.ShardCommand;
 import static io.sluice.queuegroups.api.CommandType.PUBLISH;
 import static io.sluice.queuegroups.api.CommandType.TRANSACT;
 import static io.sluice.queuegroups.shard.append.TimedShard.MILLI_NS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.ShardCommand;
+import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

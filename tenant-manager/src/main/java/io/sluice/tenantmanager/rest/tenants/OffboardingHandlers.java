@@ -82,22 +82,30 @@ public final class OffboardingHandlers {
         // The log decides whether it exists, since this replica may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
-        counted.map(contents -> contents.orElse(null)).onSuccess(contents -> {
+        counted.onSuccess(contents -> {
+            RetireTenant command = new RetireTenant(name, keepMs, contents.orElse(null));
             if (known == null || purge) {
-                changes.run(request, new RetireTenant(name, keepMs, contents), done -> deleted(name, known, done));
-                return;
+                changes.run(request, command, done -> deleted(name, known, done));
+            } else {
+                checkRoom(request, known, command, timed);
             }
-            (contents == null || contents.messages() == 0 ? Future.succeededFuture(0L) : counter.heapBytes(known))
-                    .map(heapBytes -> new GraceTerms(timed, heapBytes))
-                    .compose(terms -> control.purger()
-                            .forecast(known, contents, terms)
-                            .onSuccess(forecast -> retire(
-                                    request, known, new RetireTenant(name, keepMs, contents, terms, null), forecast)))
-                    .onFailure(failure -> request.ctx().fail(failure));
         });
     }
 
-    private void retire(Request request, TenantRecord tenant, RetireTenant wanted, Forecast forecast) {
+    private void checkRoom(Request request, TenantRecord tenant, RetireTenant command, boolean chosen) {
+        TenantContents contents = command.contents();
+        Future<Long> heapBytes =
+                contents == null || contents.messages() == 0 ? Future.succeededFuture(0L) : counter.heapBytes(tenant);
+        heapBytes
+                .map(bytes -> new GraceTerms(chosen, bytes))
+                .onSuccess(terms -> control.purger()
+                        .forecast(tenant, contents, terms)
+                        .onSuccess(forecast -> retire(request, tenant, command, terms, forecast))
+                        .onFailure(failure -> request.ctx().fail(failure)));
+    }
+
+    private void retire(
+            Request request, TenantRecord tenant, RetireTenant wanted, GraceTerms terms, Forecast forecast) {
         if (forecast.fate() == Fate.REFUSED) {
             request.refuse(NodeHandlers.conflict(lackOfRoom(tenant, forecast)));
             return;
@@ -105,8 +113,7 @@ public final class OffboardingHandlers {
         boolean purged = forecast.fate() == Fate.PURGED;
         long keepMs = purged ? 0 : wanted.keepMs();
         RetireTenant command = state.has(FormatFeature.KEPT_GRACE)
-                ? new RetireTenant(
-                        tenant.name(), keepMs, wanted.contents(), wanted.terms(), purged ? forecast.reason() : null)
+                ? new RetireTenant(tenant.name(), keepMs, wanted.contents(), terms, purged ? forecast.reason() : null)
                 : new RetireTenant(tenant.name(), keepMs, wanted.contents());
         String warning = purged
                 ? "it has no messages and the nodes lack room, so it is purged at once and cannot be undeleted"
