@@ -80,10 +80,8 @@ final class CommandHandlers {
             case ATTACH_CONSUMER -> subscribers.attach(command, this::nextEpoch);
             case OPEN_PRODUCER -> producers.open(command, this::nextEpoch);
             case CLOSE_PRODUCER -> closeProducer(command);
-            case CLAIM -> sessionStateCommands().claim(command, area, firstOrdinal);
-            case CHANGE_PRESENCE -> sessionStateCommands().change(command);
-            case END_PRESENCE -> sessionStateCommands().end(command);
-            case LIMIT_ABSENT_SESSIONS -> queueCommands.limitAbsentSessions(command);
+            case CLAIM, CHANGE_PRESENCE, END_PRESENCE, LIMIT_ABSENT_SESSIONS ->
+                applyToSessions(command, area, firstOrdinal);
             case DECLARE -> declarations.declare(command);
             case DEFINE_QUEUE -> carryOver().define(command);
             case DELETE_QUEUE -> queueCommands.delete(DeleteQueueCommand.read(command.payload()));
@@ -121,6 +119,15 @@ final class CommandHandlers {
             case PAUSE_WORK -> queueCommands.pauseWork(PauseWorkCommand.read(command.payload()));
             case INDEX_PAGE -> queueCommands.applyIndexPage(command, area, firstOrdinal);
             default -> queueCommands.relocate(command, firstOrdinal, sessionStates);
+        }
+    }
+
+    private void applyToSessions(CommandReader command, MessageArea area, int firstOrdinal) {
+        switch (command.type()) {
+            case CLAIM -> sessionStateCommands().claim(command, area, firstOrdinal);
+            case CHANGE_PRESENCE -> sessionStateCommands().change(command);
+            case END_PRESENCE -> sessionStateCommands().end(command);
+            default -> queueCommands.limitAbsentSessions(command);
         }
     }
 
