@@ -249,6 +249,14 @@ class PagedHistoryTest {
     }
 
     @Test
+    void aRelocationTakesALimitedNumberOfSmallMessagesAtATime() {
+        define(FormatVersion.NEWEST, "work", Map.of());
+        publish(17_000);
+        assertThat(Harness.found(h.machine.groups().liveRuns(0, h.index, 4 << 20)))
+                .hasSize(16_384);
+    }
+
+    @Test
     void aRestartAndThePlanOfAMoveReadNoPage() {
         define(FormatVersion.NEWEST, "stream", Map.of("maxAgeMs", 1L << 40));
         publish(40 * MIN_RUNS);

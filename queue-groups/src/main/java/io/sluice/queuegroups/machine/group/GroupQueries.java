@@ -242,7 +242,7 @@ public final class GroupQueries {
     /**
      * Returns a search for the live messages and index pages in the log entries {@code [firstIndex, lastIndex]}, sorted
      * by group, queue and location. Deleted groups are skipped. The search stops once it has {@code maxBytes}, which
-     * its last run may exceed.
+     * its last run may exceed, or very many runs.
      */
     public QueueSearch<List<LiveRun>> liveRuns(long firstIndex, long lastIndex, long maxBytes) {
         return new LiveRuns(groups, firstIndex, lastIndex, maxBytes);

@@ -19,6 +19,9 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
     /** The number of visited runs that count as one unit of work in a {@link QueueWalk}. */
     private static final int RUNS_PER_UNIT = 16;
 
+    /** A search ends with this many runs, however small they are. Relocating a run takes about 400 bytes of heap. */
+    private static final int MAX_RUNS = 16_384;
+
     private static final Comparator<LiveRun> ORDER = Comparator.comparingLong(LiveRun::groupId)
             .thenComparingLong(LiveRun::queueId)
             .thenComparingLong(LiveRun::index)
@@ -70,8 +73,8 @@ public final class LiveRuns implements QueueSearch<List<LiveRun>>, QueueWalk.Vis
     private void collect(GroupMachine group, long queueId, Run run) {
         seenRuns++;
         if (bytesLeft > 0 && run.index() >= firstIndex && run.index() <= lastIndex) {
-            bytesLeft -= run.bytes();
             found.add(of(group, queueId, run));
+            bytesLeft = found.size() < MAX_RUNS ? bytesLeft - run.bytes() : 0;
         }
     }
 
