@@ -73,7 +73,7 @@ public enum CommandType {
     SCREEN(38, 3, 4),
     SORT_LANES(45, 3),
     PAUSE_WORK(100, 7),
-    FORWARD(42, 3, 4, 5),
+    FORWARD(42, 3, 4, 5, 7),
     FORWARDED(43, 3, 5),
     FORGET_USAGE(46, 3),
     OUTAGE(40, 4),
@@ -184,6 +184,7 @@ public enum CommandType {
         known |= this == PUBLISH && FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0;
         known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
+        known |= this == FORWARD && FormatFeature.OUTBOX_TURNS.isIn(layout) ? 0b10 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.QUEUE_ROLES.isIn(layout) ? 0b10 : 0;
         known |= heapFlags(layout);

@@ -1,5 +1,6 @@
 package io.sluice.queuegroups.machine;
 
+import io.sluice.queuegroups.api.ForwardProspect;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.OutboxLoads;
 import io.sluice.queuegroups.api.OutboxLoads.Load;
@@ -97,6 +98,21 @@ public final class OutboxQueries {
         return group == null || !group.forwarding().mayForward(id)
                 ? null
                 : group.forwarding().outboxHead(id.toQueueId(), maxCount);
+    }
+
+    /**
+     * Returns what a group of this shard would do with the first message of an outbox.
+     *
+     * @param term the leader's Raft term
+     */
+    public ForwardProspect prospect(ForwardProspect.Query query, long term, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        if (groups.wasDeleted(query.groupId())) {
+            return new ForwardProspect(ForwardProspect.State.UNKNOWN, term, -1);
+        } else if (group == null || group.isStopped() || group.deleted()) {
+            return new ForwardProspect(ForwardProspect.State.UNAVAILABLE, term, 0);
+        }
+        return new ForwardProspect(group.queues().claims().prospect(query, nowMs), term, group.tenantChangeCount());
     }
 
     /**

@@ -60,6 +60,9 @@ final class ShardResponses {
         add(
                 ShardQuestion.MOVE_STATUS,
                 query -> leader.ask(machine -> machine.moves().status(query.groupId(), query.moveId())));
+        add(
+                ShardQuestion.FORWARD_PROSPECT,
+                query -> leader.ask(machine -> machine.outboxes().prospect(query, leader.term(), nowMs(machine))));
         RecentReaders recent = readers.streams.recent();
         add(ShardQuestion.USE, query -> use(query).compose(found -> recent.complete(found, leader.ledMs())));
         add(ShardQuestion.USAGE, this::usage);

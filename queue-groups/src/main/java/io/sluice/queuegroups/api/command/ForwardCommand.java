@@ -12,12 +12,14 @@ import java.nio.ByteBuffer;
  * messages only queries that response. A partition that refuses messages responds with a {@link ForwardVerdict}.
  *
  * <p>Layout 3: {@code u64 queueId, u64 fromGroupId, u64 firstPosition, u32 count}, then the messages. In layout 5 with
- * flag 1, {@code u32 refusableCount, string subscription} precede the messages.
+ * flag 1, {@code u32 refusableCount, string subscription} precede the messages. In layout 7 with flag 2, {@code u32
+ * remainingCount} follows these fields.
  *
  * @param firstPosition the first message's position in the outbox
  * @param refusableCount how many of the first messages are not confirmed yet. A full queue may refuse these, while the
  *     others wait for capacity
  * @param subscription the topic's subscription to which redriven messages return; otherwise empty
+ * @param remainingCount how many further messages wait in the outbox. It is 0 unless the queue keeps its room for them
  */
 public record ForwardCommand(
         long queueId,
@@ -26,8 +28,23 @@ public record ForwardCommand(
         int count,
         int refusableCount,
         String subscription,
+        int remainingCount,
         ByteBuffer messages)
         implements Payload {
+    private static final int EXTENDED = 1;
+    private static final int HAS_REMAINING = 2;
+
+    /** Creates a command that does not say how many further messages wait. */
+    public ForwardCommand(
+            long queueId,
+            long fromGroupId,
+            long firstPosition,
+            int count,
+            int refusableCount,
+            String subscription,
+            ByteBuffer messages) {
+        this(queueId, fromGroupId, firstPosition, count, refusableCount, subscription, 0, messages);
+    }
 
     /** Creates a command whose messages all wait for capacity if the queue is full. */
     public ForwardCommand(long queueId, long fromGroupId, long firstPosition, int count, ByteBuffer messages) {
@@ -41,19 +58,22 @@ public record ForwardCommand(
 
     @Override
     public int layout() {
-        return flags() == 0 ? 3 : 5;
+        return remainingCount > 0 ? 7 : flags() == 0 ? 3 : 5;
     }
 
     @Override
     public int flags() {
-        return refusableCount == 0 && subscription.isEmpty() ? 0 : 1;
+        return (refusableCount == 0 && subscription.isEmpty() ? 0 : EXTENDED) | (remainingCount > 0 ? HAS_REMAINING : 0);
     }
 
     @Override
     public void write(PayloadWriter out) {
         out.i64(queueId).i64(fromGroupId).i64(firstPosition).i32(count);
-        if (flags() != 0) {
+        if ((flags() & EXTENDED) != 0) {
             out.i32(refusableCount).string(subscription);
+        }
+        if (remainingCount > 0) {
+            out.i32(remainingCount);
         }
     }
 
@@ -64,7 +84,14 @@ public record ForwardCommand(
 
     public ForwardCommand to(long otherQueueId) {
         return new ForwardCommand(
-                otherQueueId, fromGroupId, firstPosition, count, refusableCount, subscription, messages);
+                otherQueueId, fromGroupId, firstPosition, count, refusableCount, subscription, remainingCount, messages);
+    }
+
+    /** Returns a copy that says how many further messages wait, given the number of all messages in the outbox. */
+    public ForwardCommand outOf(long waitingCount) {
+        int remaining = (int) Math.min(Integer.MAX_VALUE, waitingCount - count);
+        return new ForwardCommand(
+                queueId, fromGroupId, firstPosition, count, refusableCount, subscription, remaining, messages);
     }
 
     public static ForwardCommand read(PayloadReader in) {
@@ -72,12 +99,17 @@ public record ForwardCommand(
         long fromGroupId = in.i64();
         long firstPosition = in.i64();
         int count = in.count();
-        boolean extended = (in.flags() & 1) != 0;
+        boolean extended = (in.flags() & EXTENDED) != 0;
         int refusableCount = extended ? in.i32() : 0;
         if (refusableCount < 0 || refusableCount > count) {
             throw in.malformed(refusableCount + " of " + count + " messages may be refused");
         }
         String subscription = extended ? in.string() : "";
-        return new ForwardCommand(queueId, fromGroupId, firstPosition, count, refusableCount, subscription, in.rest());
+        int remainingCount = (in.flags() & HAS_REMAINING) != 0 ? in.i32() : 0;
+        if (remainingCount < 0) {
+            throw in.malformed(remainingCount + " messages remain in the outbox");
+        }
+        return new ForwardCommand(
+                queueId, fromGroupId, firstPosition, count, refusableCount, subscription, remainingCount, in.rest());
     }
 }

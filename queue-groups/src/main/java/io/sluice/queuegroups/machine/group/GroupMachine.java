@@ -142,6 +142,11 @@ public final class GroupMachine {
         return isStopped() ? Run.NEVER : dueMs;
     }
 
+    /** Returns the change count in the ledger of the group's tenant. */
+    public long tenantChangeCount() {
+        return context.ledger().changeCount();
+    }
+
     /** Whether the group must not change, because it is quarantined or held for a move. */
     public boolean isStopped() {
         return held || quarantinedIndex != 0;

@@ -159,6 +159,7 @@ public final class Groups {
      */
     public void changed(GroupMachine group) {
         group.markChanged();
+        group.context().ledger().countCommand();
         if (group.quarantinedIndex() == 0) {
             group.footprint().recountSoftDeleted();
         }

@@ -174,7 +174,8 @@ record PublishIntake(GroupContext context, Queues queues) {
     void rejectAsFull(Queue queue, int count, long neededIds, PublishOutcomes outcomes) {
         if (queues.deduplication().tryFreeIdCapacity(queue, neededIds)) {
             queue.countFullRejection();
-            outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, fullMessage(queue.definition()));
+            String waiting = queues.claims().isClaimed(queue) ? "; confirmed messages wait for its room" : "";
+            outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, fullMessage(queue.definition()) + waiting);
         } else {
             outcomes.reject(
                     count,

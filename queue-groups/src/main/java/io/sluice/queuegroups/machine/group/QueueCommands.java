@@ -36,6 +36,7 @@ import io.sluice.queuegroups.machine.queue.Queues;
 import io.sluice.queuegroups.machine.queue.TopicQueue;
 import io.sluice.queuegroups.machine.queue.WorkQueue;
 import io.sluice.queuegroups.machine.queue.messages.MessageScanner;
+import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
 import io.sluice.queuegroups.machine.queue.routing.DeadLetterForward;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
 import io.sluice.queuegroups.machine.state.WorkBudget;
@@ -241,9 +242,6 @@ final class QueueCommands {
         if (area.count() != forward.count()) {
             throw new MalformedCommandException("messages of a FORWARD do not add up");
         }
-        // Clients can name a queue only after its shard has defined it, so a missing queue must have been deleted.
-        long queueId = OutboxId.queueIdOf(forward.queueId());
-        Queue queue = queues.find(queueId);
         // Only this group's own wills and messages for exchanges are split by partition here. Other groups address one
         // partition, and a refill stays in its own partition.
         boolean splitsByPartition = forward.fromGroupId() == context.groupId()
@@ -252,21 +250,32 @@ final class QueueCommands {
         MessageScanner scanner = splitsByPartition
                 ? queues.partitions().scanner(command, area, firstOrdinal)
                 : new MessageScanner(command.entry(), area, firstOrdinal, context);
+        long response = forward(command, forward, scanner);
+        // A closed queue opens, and the routing budget of an entry is renewed, without any command.
+        if (response == 0 && !queues.inboxes().anyClosed() && !new RoutingBudget(context, false).hasZeroLimit()) {
+            context.ledger().countFutileForward();
+        }
+        respond(command, response);
+    }
+
+    private long forward(CommandReader command, ForwardCommand forward, MessageScanner scanner) {
+        // Clients can name a queue only after its shard has defined it, so a missing queue must have been deleted.
+        long queueId = OutboxId.queueIdOf(forward.queueId());
+        Queue queue = queues.find(queueId);
         if (isPaused(forward.fromGroupId(), forward.queueId())) {
-            respond(command, 0);
+            return 0;
         } else if (OutboxId.isForExchange(forward.queueId())) {
-            respond(command, new DeadLetterForward(context, queues, scanner, command).apply(forward));
+            return new DeadLetterForward(context, queues, scanner, command).apply(forward);
         } else if (queue == null || queues.softDeleted().isWholeGroup()) {
             boolean mayBeUndeleted =
                     context.shard().has(FormatFeature.KEPT_RESULTS) && queues.findEvenIfDeleted(queueId) != null;
-            respond(command, mayBeUndeleted ? 0 : ForwardedCommand.TARGET_DELETED);
+            return mayBeUndeleted ? 0 : ForwardedCommand.TARGET_DELETED;
         } else if (OutboxId.isForRedrive(forward.queueId())) {
-            respond(command, queues.redriveOutboxes().applyForward(queue, forward, scanner, command.entry()));
+            return queues.redriveOutboxes().applyForward(queue, forward, scanner, command.entry());
         } else if (forward.fromGroupId() == context.groupId() && (forward.queueId() & OutboxId.WILLS) == 0) {
-            respond(command, queues.inboxes().refill(queue, forward, scanner, command.entry(), command.isLossless()));
-        } else {
-            respond(command, queues.inboxes().applyForward(queue, forward, scanner, command.entry()));
+            return queues.inboxes().refill(queue, forward, scanner, command.entry(), command.isLossless());
         }
+        return queues.inboxes().applyForward(queue, forward, scanner, command.entry());
     }
 
     /**

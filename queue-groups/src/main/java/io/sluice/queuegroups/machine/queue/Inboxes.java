@@ -91,7 +91,10 @@ public final class Inboxes {
         scanner.skip(duplicateCount);
         List<NewRun> newRuns = scanner.read(forward.count() - duplicateCount, ANY_FLAGS, queue.definition());
         List<NewRun> offered = duplicateCount == 0 ? oversizedAlone(queue, newRuns, forward, entry) : newRuns;
-        int stored = duplicateCount + storeOrDrop(queue, offered, entry, some -> store(queue, some, entry));
+        RoomClaims.Claim claim = queues.claims().redeem(queue, forward);
+        boolean confirmed = duplicateCount >= forward.refusableCount();
+        int taken = storeOrDrop(queue, offered, entry, some -> store(queue, some, confirmed, entry));
+        int stored = duplicateCount + taken;
         ForwardVerdict verdict =
                 stored == 0 && forward.refusableCount() > 0 ? decideVerdict(queue, newRuns, forward, entry) : null;
         if (verdict != null) {
@@ -100,8 +103,15 @@ public final class Inboxes {
                     new Refusal(forward.queueId(), forward.fromGroupId(), forward.firstPosition(), verdict));
         }
         advance(forward, verdict == null ? stored : verdict.count());
+        NewRun refused = stored >= forward.refusableCount() ? firstAfter(taken, offered, entry) : null;
+        queues.claims().renew(queue, forward, claim, verdict == null ? stored : verdict.count(), refused, entry);
         queues.balanceCounts(queue);
         return verdict == null ? stored : verdict.toResponse();
+    }
+
+    /** Returns the message that follows the first {@code count} ones, or null if there is none. */
+    private static @Nullable NewRun firstAfter(int count, List<NewRun> newRuns, ByteBuffer entry) {
+        return count < NewRun.messages(newRuns) ? NewRun.singles(newRuns, entry).get(count) : null;
     }
 
     /**
@@ -160,9 +170,13 @@ public final class Inboxes {
     /**
      * Offers the messages to the queue, and returns the number of accepted ones. In format version 4, a full partition
      * of a state queue accepts them beyond its limits.
+     *
+     * @param confirmed false if they are publishes that may still be rejected, and so must leave claimed room alone
      */
-    private int store(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
-        int taken = queues.intake().offer(queue, newRuns, entry);
+    private int store(Queue queue, List<NewRun> newRuns, boolean confirmed, ByteBuffer entry) {
+        int taken = confirmed
+                ? queues.intake().offerDespiteClaims(queue, newRuns, entry)
+                : queues.intake().offer(queue, newRuns, entry);
         if (taken == 0
                 && !context.shard().has(FormatFeature.OUTCOMES_ON_ARRIVAL)
                 && queue instanceof StateQueue state
@@ -201,6 +215,7 @@ public final class Inboxes {
         }
         boolean keepsAll = inherited > 0 && context.shard().has(FormatFeature.RETRIES_ARE_NOT_DUPLICATES);
         long accepted = queue.totals().acceptedCount();
+        RoomClaims.Claim claim = queues.claims().redeem(queue, forward);
         int stored = storeOrDrop(
                 queue,
                 newRuns,
@@ -214,6 +229,7 @@ public final class Inboxes {
         queue.totals().countAccepted((int) (accepted - queue.totals().acceptedCount()));
         queues.outboxes().release(forward.queueId(), forward.firstPosition() + stored);
         queues.outboxes().afterRefillRound(forward.queueId(), stored > 0);
+        queues.claims().renew(queue, forward, claim, stored, firstAfter(stored, newRuns, entry), entry);
         queues.balanceCounts(queue);
         return stored;
     }
@@ -295,6 +311,12 @@ public final class Inboxes {
     boolean isClosed(long queueId) {
         long plainId = OutboxId.isForFirstPartition(queueId) ? OutboxId.queueIdOf(queueId) : queueId & ~OutboxId.WILLS;
         return isClosedForDeletion(plainId) || queues.outboxes().isClosed(queueId);
+    }
+
+    /** Returns whether any queue or outbox of the group is closed for now. */
+    public boolean anyClosed() {
+        return deletions.readOnly().stream().anyMatch(deletion -> context.nowMs() < deletion.untilMs)
+                || queues.outboxes().anyClosed();
     }
 
     /**

@@ -303,6 +303,10 @@ public final class Outboxes {
         return outbox != null && context.nowMs() < outbox.closedUntilMs;
     }
 
+    boolean anyClosed() {
+        return outboxes.readOnly().stream().anyMatch(outbox -> context.nowMs() < outbox.closedUntilMs);
+    }
+
     /**
      * Closes or opens the outbox after a round of a refill. Once the inherited messages are back in the queue, it
      * closes the outbox, so that new publishes cannot prolong the refill forever. A round that moved nothing opens it

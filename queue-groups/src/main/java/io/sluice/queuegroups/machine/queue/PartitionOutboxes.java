@@ -181,7 +181,7 @@ public final class PartitionOutboxes {
         int taken = 0;
         for (NewRun each : newRuns) {
             int count = each.partition() == 0
-                    ? queues.intake().offer(queue, List.of(each), entry)
+                    ? queues.intake().offerDespiteClaims(queue, List.of(each), entry)
                     : add(queue.definition(), each, entry);
             taken += count;
             if (count < each.run().count()) {

@@ -47,6 +47,11 @@ public final class QueueIntake {
         return allowed;
     }
 
+    /** As {@link #offerDespiteClaims}, up to the first message that would take {@linkplain RoomClaims claimed} room. */
+    public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+        return offerDespiteClaims(queue, queues.claims().admitted(queue, newRuns, entry), entry);
+    }
+
     /**
      * Offers new messages to a queue in order, up to the first one that is not accepted. It skips duplicates, and
      * counts the accepted messages in the tenant's usage. The caller must touch the queue. There are three special
@@ -61,7 +66,7 @@ public final class QueueIntake {
      * @return the number of messages, counted from the start, that were stored, put into an outbox, or skipped as
      *     duplicates
      */
-    public int offer(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
+    public int offerDespiteClaims(Queue queue, List<NewRun> newRuns, ByteBuffer entry) {
         if (DelayQueues.isDelayQueue(queue)) {
             return queues.delays().store(queue, newRuns, entry);
         } else if (PartitionOutboxes.anyForOtherPartition(queue, newRuns)) {

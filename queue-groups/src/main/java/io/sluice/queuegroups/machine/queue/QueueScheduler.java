@@ -90,6 +90,7 @@ public final class QueueScheduler {
             Queue queue = touched.removeFirst();
             if (!queues.softDeleted().isFrozen(queue.definition().queueId())) {
                 queue.dispatch();
+                queues.claims().update(queue);
             }
             if (LocalQueueIds.isLocal(queue.definition().queueId())) {
                 dispatchedTemporary.add(queue);

@@ -43,6 +43,7 @@ public final class Queues {
     private final PartitionOutboxes partitions;
     private final RedriveOutboxes redriveOutboxes;
     private final Inboxes inboxes;
+    private final RoomClaims claims;
     private final Exchanges exchanges;
     private final DelayQueues delays;
     private final DeferredMessages deferred;
@@ -70,6 +71,7 @@ public final class Queues {
         this.intake = new QueueIntake(context, this);
         this.deadLetters = new DeadLetterPaths(context, this);
         this.inboxes = new Inboxes(context, this);
+        this.claims = new RoomClaims(context, this);
         this.deduplication = new Deduplication(context);
         this.outboxes = new Outboxes(context);
         this.partitions = new PartitionOutboxes(context, this, outboxes, isHomeGroup);
@@ -113,6 +115,10 @@ public final class Queues {
         boolean due = rolesMissing && context.shard().has(FormatFeature.QUEUE_ROLES) && !softDeleted.isWholeGroup();
         rolesMissing &= !due;
         return due;
+    }
+
+    public RoomClaims claims() {
+        return claims;
     }
 
     public UncommittedRecords uncommitted() {
@@ -295,6 +301,7 @@ public final class Queues {
         } else {
             boolean recent = queue.definition().createdSinceFormat4();
             deduplication.define(definition);
+            claims.remove(definition.queueId());
             partitions.onRedefined(queue.definition(), definition);
             prepareModes(queue, definition, closing);
             if (changesForm) {
@@ -369,6 +376,7 @@ public final class Queues {
         long queueId = queue.definition().queueId();
         scheduler.unschedule(queueId);
         deduplication.remove(queueId);
+        claims.remove(queueId);
         inboxes.remove(queueId);
         inboxes.remove(queueId | OutboxId.WILLS);
         inboxes.remove(OutboxId.forRedrive(queueId, 0));
@@ -450,6 +458,9 @@ public final class Queues {
         if (out.has(FormatFeature.POLICIES)) {
             policies.write(out);
         }
+        if (out.has(FormatFeature.OUTBOX_TURNS)) {
+            claims.write(out);
+        }
         if (out.has(FormatFeature.QUEUE_ROLES)) {
             out.bool(rolesMissing);
         }
@@ -472,6 +483,9 @@ public final class Queues {
         }
         if (in.has(FormatFeature.POLICIES)) {
             policies.read(in);
+        }
+        if (in.has(FormatFeature.OUTBOX_TURNS)) {
+            claims.read(in);
         }
         rolesMissing = !in.has(FormatFeature.QUEUE_ROLES) || in.bool();
     }

@@ -230,7 +230,11 @@ public final class StateQueue implements Queue {
         return true;
     }
 
-    private static long valueBytes(@Nullable StateRow row) {
+    StateTable table() {
+        return table;
+    }
+
+    static long valueBytes(@Nullable StateRow row) {
         return row == null || row.isDeleted() ? 0 : row.bytes();
     }
 

@@ -318,6 +318,10 @@ public final class TopicQueue implements Queue {
         return lists.select(newRuns, entry, budget);
     }
 
+    TopicMessageLists lists() {
+        return lists;
+    }
+
     @Override
     public boolean tryFreeCapacityFor(List<NewRun> newRuns, ByteBuffer entry) {
         return intake.tryFreeCapacityFor(newRuns, entry);

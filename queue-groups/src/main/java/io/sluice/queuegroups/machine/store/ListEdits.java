@@ -27,13 +27,13 @@ public final class ListEdits {
      */
     public static long expireSome(MessageList list, Ttl ttl, long nowMs, Supplier<List<ListCursor>> cursors) {
         ListRuns runs = list.runs();
-        if (ttl.ownExpiryMs(runs.minExpiryMs()) > nowMs) {
+        if (!mayHaveExpired(list, ttl, nowMs)) {
             return -1;
         }
         Chunk chunk = loadFirstExpiring(list, ttl, nowMs);
         if (chunk == null) {
             runs.recomputeMinExpiry();
-            if (ttl.ownExpiryMs(runs.minExpiryMs()) > nowMs) {
+            if (!mayHaveExpired(list, ttl, nowMs)) {
                 return -1;
             }
         }
@@ -53,6 +53,11 @@ public final class ListEdits {
         }
         removed.adjustCursors(removed.count() == 0 ? List.of() : cursors.get(), true);
         return removed.count();
+    }
+
+    /** Returns false if no message's own TTL has ended. True may concern a message that has left the list since. */
+    public static boolean mayHaveExpired(MessageList list, Ttl ttl, long nowMs) {
+        return ttl.ownExpiryMs(list.runs().minExpiryMs()) <= nowMs;
     }
 
     /**

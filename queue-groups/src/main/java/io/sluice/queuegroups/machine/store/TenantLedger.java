@@ -52,6 +52,11 @@ public final class TenantLedger implements Storage {
     private long bindingCount;
     private int temporaryQueueCount;
 
+    /** These two counts are not replicated state. */
+    private long commandCount;
+
+    private long futileForwardCount;
+
     /** Creates a standalone ledger, which counts against no limit of a shard and has no index pages. */
     public TenantLedger(long tenantId, PinTable pins) {
         this(tenantId, pins, new ShardTotals(), new IndexPages(pins, IndexPages.Source.NONE));
@@ -66,6 +71,21 @@ public final class TenantLedger implements Storage {
 
     public long tenantId() {
         return tenantId;
+    }
+
+    /** Counts a command or a tick that was applied to one of the tenant's groups. */
+    public void countCommand() {
+        commandCount++;
+    }
+
+    /** Counts a FORWARD that was refused, and that would be refused again as long as nothing else changes. */
+    public void countFutileForward() {
+        futileForwardCount++;
+    }
+
+    /** Returns a number that grows whenever the tenant's groups in this shard may accept what they refused before. */
+    public long changeCount() {
+        return commandCount - futileForwardCount;
     }
 
     /** Returns the index pages of the whole shard. */

@@ -3,19 +3,24 @@ package io.sluice.queuegroups.shard.dispatch;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.Deferral;
 import io.sluice.queuegroups.api.command.ForwardCommand;
+import io.sluice.queuegroups.api.command.MessageRange;
 import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.store.DeadLetterOrigin;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader.Mode;
 import io.sluice.queuegroups.shard.dispatch.StoredMessageReader.Wanted;
 import io.vertx.core.Future;
-import java.io.ByteArrayOutputStream;
+import it.unimi.dsi.fastutil.ints.IntArrays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the oldest messages of an outbox from the log. Each read from disk uses one of the tenant's slices. A
+ * Reads the oldest messages of an outbox from the log. It does so in the tenant's slices, never on an event loop. A
  * scheduled or prepared message loses its deferral here.
  *
  * <p>Safe for any thread.
@@ -33,25 +38,44 @@ public final class OutboxReader {
 
     /** Completes on any thread. Fails if the messages were relocated meanwhile, and their entry was released. */
     public Future<ForwardCommand> read(OutboxHead head) {
-        List<Wanted> wanted = head.ranges().stream()
+        List<MessageRange> ranges = head.ranges();
+        // The messages of a consolidated topic alternate between large entries. In this order, each is scanned once.
+        int[] inLogOrder = IntStream.range(0, ranges.size()).toArray();
+        IntArrays.stableSort(
+                inLogOrder,
+                (one, other) ->
+                        Long.compare(ranges.get(one).index(), ranges.get(other).index()));
+        List<Wanted> wanted = IntStream.of(inLogOrder)
+                .mapToObj(ranges::get)
                 .map(range -> new Wanted(head.id().tenantId(), range.index(), range.firstOrdinal(), range.count()))
                 .toList();
-        Reading reading = new Reading(head);
-        return reader.read(wanted, Mode.MEMORY_FIRST, reading::take).map(done -> reading.command());
+        Reading reading = new Reading(head, inLogOrder);
+        return reader.read(wanted, Mode.COUNTED_BY_WORK, reading).map(done -> reading.command());
     }
 
-    /** One request. It copies the messages, so that their entries need not stay in memory. */
-    private final class Reading {
+    /**
+     * One request. It copies the messages, so that their entries need not stay in memory. Once the copies exceed the
+     * size of a command, it gives up the last ones in the order of the outbox.
+     */
+    private final class Reading implements StoredMessageReader.Receiver {
         private final OutboxHead head;
-        private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
-        private int count;
+        private final int[] inLogOrder;
+        /** The copied messages, by the number of their range in the head. */
+        private final TreeMap<Integer, ArrayDeque<byte[]>> copies = new TreeMap<>();
+        /** The ranges from this number on are not needed, because an earlier message was given up. */
+        private int endRange = Integer.MAX_VALUE;
 
-        Reading(OutboxHead head) {
+        private int count;
+        private int bytes;
+
+        Reading(OutboxHead head, int[] inLogOrder) {
             this.head = head;
+            this.inLogOrder = inLogOrder;
         }
 
         ForwardCommand command() {
-            ByteBuffer all = ByteBuffer.wrap(messages.toByteArray());
+            ByteBuffer all = ByteBuffer.allocate(bytes);
+            copies.values().forEach(range -> range.forEach(all::put));
             return new ForwardCommand(
                     head.id().toQueueId(),
                     head.id().groupId(),
@@ -59,30 +83,50 @@ public final class OutboxReader {
                     count,
                     Math.min(count, head.refusableCount()),
                     head.subscription(),
-                    all);
+                    all.flip());
         }
 
-        boolean take(int range, @Nullable ByteBuffer read) throws IOException {
+        @Override
+        public boolean skips(int at) {
+            return inLogOrder[at] >= endRange;
+        }
+
+        @Override
+        public boolean take(int at, @Nullable ByteBuffer read) throws IOException {
             ByteBuffer stored = StoredMessageReader.required(read);
-            DeadLetterRoute route = head.route();
-            for (int at = 0; at < stored.limit(); at += 4 + stored.getInt(at)) {
-                ByteBuffer message = stored.slice(at, 4 + stored.getInt(at));
-                if (Deferral.isIn(message, 0)) {
-                    message = Deferral.removeFrom(message);
-                }
-                if (route != null) {
-                    DeadLetterOrigin origin = head.origins().get(range);
-                    message = route.copy(message, origin.reason(), origin.atMs());
-                }
-                if (count > 0 && messages.size() + message.remaining() > maxBytes) {
-                    return false;
-                }
-                byte[] bytes = new byte[message.remaining()];
-                message.get(bytes);
-                messages.writeBytes(bytes);
+            int range = inLogOrder[at];
+            for (int next = 0; next < stored.limit() && range < endRange; next += 4 + stored.getInt(next)) {
+                byte[] copy = copy(stored.slice(next, 4 + stored.getInt(next)), range);
+                copies.computeIfAbsent(range, any -> new ArrayDeque<>(1)).add(copy);
                 count++;
+                bytes += copy.length;
+                while (count > 1 && bytes > maxBytes) {
+                    giveUpLast();
+                }
             }
             return true;
+        }
+
+        private byte[] copy(ByteBuffer stored, int range) {
+            ByteBuffer message = Deferral.isIn(stored, 0) ? Deferral.removeFrom(stored) : stored;
+            DeadLetterRoute route = head.route();
+            if (route != null) {
+                DeadLetterOrigin origin = head.origins().get(range);
+                message = route.copy(message, origin.reason(), origin.atMs());
+            }
+            byte[] copy = new byte[message.remaining()];
+            message.get(copy);
+            return copy;
+        }
+
+        private void giveUpLast() {
+            Map.Entry<Integer, ArrayDeque<byte[]>> last = copies.lastEntry();
+            bytes -= last.getValue().removeLast().length;
+            count--;
+            endRange = last.getKey();
+            if (last.getValue().isEmpty()) {
+                copies.remove(endRange);
+            }
         }
     }
 }

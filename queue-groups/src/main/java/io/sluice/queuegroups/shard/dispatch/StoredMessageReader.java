@@ -33,6 +33,11 @@ public final class StoredMessageReader {
         COUNTED,
         /** The same, but the caller's thread takes the first entries if they are in memory. */
         MEMORY_FIRST,
+        /**
+         * Like {@link #COUNTED}, but an entry in memory counts only as its scan. For work that reads the newest entries
+         * in many small requests.
+         */
+        COUNTED_BY_WORK,
         /** For work that has a rate of its own, and must not make a quiet tenant heavy. */
         UNCOUNTED,
         /**
@@ -42,6 +47,10 @@ public final class StoredMessageReader {
         ACROSS_TENANTS;
 
         private boolean counts() {
+            return chargesSlices() || this == COUNTED_BY_WORK;
+        }
+
+        private boolean chargesSlices() {
             return this == COUNTED || this == MEMORY_FIRST;
         }
     }
@@ -125,7 +134,7 @@ public final class StoredMessageReader {
         if (next == request.wanted.size()) {
             request.done.complete();
         } else {
-            long bytes = request.mode.counts() ? 0 : BodyReaders.UNCOUNTED;
+            long bytes = request.mode.chargesSlices() ? 0 : BodyReaders.UNCOUNTED;
             BodyReaders.Job job =
                     new BodyReaders.Job(request.wanted.get(next).tenantId, bytes, () -> proceed(request, next, true));
             if (hasTurn) {
@@ -153,8 +162,8 @@ public final class StoredMessageReader {
         EntryMessages entry = null;
         long index = -1;
         long readBytes = 0;
-        // The slice has already been charged for one read.
-        long countedBytes = -BodyReaders.READ_BYTES;
+        // A slice that is charged has already paid for one read.
+        long countedBytes = request.mode.chargesSlices() ? -BodyReaders.READ_BYTES : 0;
         int at = from;
         while (at < all.size()
                 && (request.mode == Mode.ACROSS_TENANTS || all.get(at).tenantId == all.get(from).tenantId)) {

@@ -41,6 +41,7 @@ public final class Forwarder {
 
     private static final class Task {
         private final OutboxId id;
+        private final Refusals refusals = new Refusals();
 
         /** Shrinks while the target is full, since its log stores refused messages too. */
         private int maxCount = MAX_ROUND_COUNT;
@@ -112,7 +113,7 @@ public final class Forwarder {
 
     private void run(Task task, Turns turns) {
         task.woken = false;
-        rounds.run(task.id, task.maxCount).otherwise(0L).onSuccess(count -> {
+        rounds.run(task.id, task.maxCount, task.refusals).otherwise(0L).onSuccess(count -> {
             Task next = turns.waiting.poll();
             if (next != null) {
                 run(next, turns);

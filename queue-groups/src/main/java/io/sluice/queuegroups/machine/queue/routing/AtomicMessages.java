@@ -109,6 +109,7 @@ public final class AtomicMessages {
             MessageLoad load = MessageLoad.of(each.getValue());
             boolean noneStays = load.messages() == 0 && queue.definition().partitions() > 1;
             boolean fits = queues.partitions().canTake(queue, all.getOrDefault(queue, List.of()))
+                    && queues.claims().admitsAll(queue, each.getValue(), entry)
                     && (noneStays
                             || queue.tryFreeCapacityFor(each.getValue(), entry)
                             || tryPlanDeadLettering(queue, load, arriving));
@@ -219,7 +220,7 @@ public final class AtomicMessages {
 
     private void store(Queue queue) {
         List<NewRun> newRuns = all.getOrDefault(queue, List.of());
-        int taken = queues.intake().offer(queue, newRuns, entry);
+        int taken = queues.intake().offerDespiteClaims(queue, newRuns, entry);
         Check.same(NewRun.messages(newRuns), taken, "messages that a queue took of an atomic publish");
         queues.scheduler().touch(queue);
     }

@@ -86,7 +86,7 @@ final class ListCapacity {
         }
     }
 
-    private static boolean canAccept(TopicMessageList list, long messages, long bytes) {
+    static boolean canAccept(TopicMessageList list, long messages, long bytes) {
         return messages <= acceptableMessages(list) && bytes <= acceptableBytes(list);
     }
 

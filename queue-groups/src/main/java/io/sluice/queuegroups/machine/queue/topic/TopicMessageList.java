@@ -13,6 +13,7 @@ import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Chunk;
 import io.sluice.queuegroups.machine.store.DelayedRuns;
 import io.sluice.queuegroups.machine.store.ListCursor;
+import io.sluice.queuegroups.machine.store.ListEdits;
 import io.sluice.queuegroups.machine.store.MessageList;
 import io.sluice.queuegroups.machine.store.PendingReleases;
 import io.sluice.queuegroups.machine.store.Run;
@@ -223,6 +224,16 @@ public final class TopicMessageList {
      */
     public boolean freeCapacityFor(long messages, long bytes) {
         return ListCapacity.freeCapacityFor(this, messages, bytes);
+    }
+
+    /** Returns whether one message of this size fits, or may fit once read messages are released. Changes no state. */
+    public boolean hasRoomFor(long bytes) {
+        return hasReleasableMessages() || ListCapacity.canAccept(this, 1, bytes);
+    }
+
+    /** Returns whether a ready message's own TTL may have ended. Replicas may differ in this, so only queries ask. */
+    public boolean mayHaveExpired(long nowMs) {
+        return ListEdits.mayHaveExpired(ready, definition().ttl(), nowMs);
     }
 
     /**

@@ -224,7 +224,7 @@ public final class TopicMessageLists {
         return match.selector().isAll() || byMatch.containsKey(match) || selectors.hasCapacityFor(match.selector());
     }
 
-    boolean contains(long id) {
+    public boolean contains(long id) {
         return byId.find(id) != null;
     }
 
