@@ -79,7 +79,7 @@ final class MixedIT {
     }
 
     private long seconds() {
-        return Objects.requireNonNullElse(chosenSeconds, chosenCount == null ? 35L : Long.MAX_VALUE);
+        return Objects.requireNonNullElse(chosenSeconds, chosenCount == null ? 45L : Long.MAX_VALUE);
     }
 
     /** Unless a time is chosen, a fast machine runs no other seeds than a slow one could. */

@@ -1,5 +1,6 @@
 package io.sluice.mixed;
 
+import io.sluice.mixed.judge.IdleRule;
 import io.sluice.mixed.judge.Judge;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Nodes;
@@ -59,6 +60,7 @@ final class Runner implements AutoCloseable {
             stage.judges().forEach(judge -> judge.conclude(0));
             stage.shares().forEach(rule -> rule.compare(0));
             stage.closeClients();
+            new IdleRule(nodes).check();
             cleanup.deleteEverything();
             cleanup.checkHeap();
             nodes.check();

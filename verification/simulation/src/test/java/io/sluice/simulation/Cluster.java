@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import io.sluice.config.HeapAccount;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.simulation.History.Holder;
@@ -30,6 +31,7 @@ final class Cluster {
     final History history;
     private final List<SimNode> nodes = new ArrayList<>();
     final Pauses pauses;
+    final IdleJudge idle = new IdleJudge(this);
     final List<SimClient> clients = new ArrayList<>();
     final List<SimProducer> producers = new ArrayList<>();
     final List<SimSubscriber> subscribers = new ArrayList<>();
@@ -72,6 +74,9 @@ final class Cluster {
 
     /** The size of a header that messages of {@link WorkQueues} get, so that they are worth compressing. */
     int paddingBytes;
+
+    /** The size of each node's heap account. */
+    long heapCapacityBytes = HeapAccount.unlimited().capacityBytes();
 
     private boolean stopped;
 
@@ -149,6 +154,7 @@ final class Cluster {
         }
         world.runFor(1_000);
         workloads.forEach(Workload::begin);
+        idle.watchHeap();
     }
 
     /** Lets faults happen for a while. */
@@ -178,6 +184,7 @@ final class Cluster {
             world.runFor(1_000);
         }
         missing().forEach(world::violation);
+        idle.awaitSilence();
         counts().forEach((what, count) -> {
             if (count <= 0) {
                 world.violation("the run had no " + what);

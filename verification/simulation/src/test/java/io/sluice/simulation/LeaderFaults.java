@@ -37,7 +37,7 @@ final class LeaderFaults {
         return world.nowMs() < delaysUntilMs ? world.nowMs() + DELAY_MS : 0;
     }
 
-    private static ByteBuffer plain(ByteBuffer entry) {
+    static ByteBuffer plain(ByteBuffer entry) {
         try {
             return CompressedEntry.decompress(entry.duplicate());
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import io.sluice.config.HeapAccount;
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.GroupBlueprint;
@@ -92,9 +93,16 @@ final class SimDirectory implements Directory {
     /** The same knowledge, for shards. */
     final class Lookup implements TenantLookup {
         private final Set<Long> compressingTenants;
+        private final HeapAccount heap;
 
-        Lookup(Set<Long> compressingTenants) {
+        Lookup(Set<Long> compressingTenants, HeapAccount heap) {
             this.compressingTenants = compressingTenants;
+            this.heap = heap;
+        }
+
+        @Override
+        public HeapAccount heap() {
+            return heap;
         }
 
         @Override

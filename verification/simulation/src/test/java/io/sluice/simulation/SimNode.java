@@ -1,6 +1,7 @@
 package io.sluice.simulation;
 
 import io.sluice.config.ExpirySettings;
+import io.sluice.config.HeapAccount;
 import io.sluice.config.LogSettings;
 import io.sluice.config.SluiceConfig.GroupSettings;
 import io.sluice.gateway.api.FailedLogins;
@@ -49,6 +50,7 @@ final class SimNode {
     private LoopContext loop;
     private QueueGroups groups;
     private SilentMeters meters = new SilentMeters();
+    private HeapAccount heap = HeapAccount.unlimited();
     private int boot;
     private ClusterClock clock;
     /** Whether a node has told it a confirmed time since its start. Otherwise it begins by wall clocks. */
@@ -76,6 +78,11 @@ final class SimNode {
         return groups;
     }
 
+    /** The account of its present process. */
+    HeapAccount heap() {
+        return heap;
+    }
+
     /** Log index at which its replica last compared its state. */
     double stateHashIndex() {
         return meters.gauge("sluice_shard_state_hash_index");
@@ -89,6 +96,7 @@ final class SimNode {
         process = started;
         SilentMeters startedMeters = new SilentMeters();
         meters = startedMeters;
+        heap = new HeapAccount(cluster.heapCapacityBytes);
         clock = new ClusterClock(this::wallMs, this::steadyMs);
         SimVertx vertx = new SimVertx(started, cluster.bus.new End(started));
         QueueGroupsEnvironment env = new QueueGroupsEnvironment(
@@ -108,7 +116,7 @@ final class SimNode {
                         cluster.moveBytesPerSecond,
                         ExpirySettings.DEFAULT),
                 startedMeters,
-                directory.new Lookup(cluster.compressingTenants),
+                directory.new Lookup(cluster.compressingTenants, heap),
                 new NodeIdentity(id, number, boot),
                 (log, cause) -> cluster.world.violation(id + " ends: " + cause),
                 new Placement(Collections.nCopies(SHARDS, IDS)),

@@ -1,5 +1,6 @@
 package io.sluice.simulation;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -37,6 +38,12 @@ final class SimRaft {
 
     /** How many of the entries that leaders have appended were compressed. */
     int compressedCount;
+
+    /** How many entries leaders have tried to append. */
+    long appendedCount;
+
+    /** The last of them, or null. */
+    ByteBuffer lastAppended;
 
     SimRaft(World world, Network network, Snapshots snapshots) {
         this.world = world;

@@ -138,8 +138,10 @@ public final class Forwarder {
             context.owner().setTimer(task.pauseMs, fired -> enqueue(task));
         } else {
             task.ceilingRoundsLeft = Math.max(0, task.ceilingRoundsLeft - 1);
+            // A queue that is nearly full is sent little more than it has just taken.
+            long lastCount = task.refusals.any() && count > 0 ? Math.min(count, task.maxCount) : task.maxCount;
             task.maxCount =
-                    Math.min(task.ceilingRoundsLeft > 0 ? task.ceilingCount : MAX_ROUND_COUNT, 2 * task.maxCount);
+                    (int) Math.min(task.ceilingRoundsLeft > 0 ? task.ceilingCount : MAX_ROUND_COUNT, 2 * lastCount);
             task.pauseMs = 0;
             enqueue(task);
         }

@@ -274,6 +274,11 @@ class CommandLayoutsTest {
     }
 
     @Test
+    void aForwardThatCountsItsOutboxKeepsItsBytes() throws ReflectiveOperationException {
+        eachPayloadReadsWhatItWrites(new ForwardCommand(1, 2, 3, 4, 2, "a", bytes(5)).outOf(10));
+    }
+
+    @Test
     void aPublishWithAnEarlyConfirmKeepsItsBytes() {
         ShardCommand command = new PublishCommand(
                         1, 2, false, List.of(new PublishCommand.Section(3, 1, 9, 1)), ByteBuffer.allocate(9))

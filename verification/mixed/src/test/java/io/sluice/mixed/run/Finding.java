@@ -13,7 +13,8 @@ public final class Finding extends AssertionError {
         PERMISSIONS,
         QUOTAS,
         NODES,
-        HEAP
+        HEAP,
+        IDLE
     }
 
     private final Rule rule;

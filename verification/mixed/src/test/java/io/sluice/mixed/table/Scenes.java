@@ -162,6 +162,7 @@ final class Scenes {
                                         .with("keys", 6))
                         : byApp("transact").with("count", 5),
                 change,
+                dice.percent(50) ? drawn("idle") : List.of(),
                 drawn("undeleteQueue"));
     }
 

@@ -4,6 +4,7 @@ import io.sluice.mixed.clients.Client;
 import io.sluice.mixed.clients.HttpMessagesClient;
 import io.sluice.mixed.clients.Protocol;
 import io.sluice.mixed.clients.RabbitClient;
+import io.sluice.mixed.judge.IdleRule;
 import io.sluice.mixed.judge.Judge;
 import io.sluice.mixed.judge.Judge.Effect;
 import io.sluice.mixed.run.Finding;
@@ -53,6 +54,7 @@ final class TrafficRows {
                         TrafficRows::reconnect),
                 new Row("disconnect", 6, Effect.CLIENTS, dice -> dice.flags("abruptly", 50), TrafficRows::disconnect),
                 new Row("awaitReport", 4, Effect.CLIENTS, dice -> new JsonObject(), TrafficRows::awaitReport),
+                new Row("idle", 1, Effect.CLIENTS, dice -> new JsonObject(), TrafficRows::idle),
                 new Row("restart", 5, Effect.RESTART, dice -> dice.flags("kill", 50), TrafficRows::restart));
     }
 
@@ -159,6 +161,11 @@ final class TrafficRows {
             leave(stage, operation);
             throw e;
         }
+    }
+
+    private static Result idle(Stage stage, Operation operation) {
+        new IdleRule(stage.nodes).check();
+        return Result.doneIf(true);
     }
 
     private static Result settle(Stage stage, Operation operation) throws Exception {
