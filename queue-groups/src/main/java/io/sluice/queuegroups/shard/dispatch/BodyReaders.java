@@ -125,7 +125,8 @@ public final class BodyReaders implements TenantWorkers, AutoCloseable {
      */
     boolean awaitRoom() {
         try {
-            return room.tryAcquire(LONGEST_WAIT_MS, TimeUnit.MILLISECONDS);
+            // Without threads, the caller is the event loop that it would wait for.
+            return !threads.isEmpty() && room.tryAcquire(LONGEST_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
