@@ -77,8 +77,8 @@ public record ShardQuestion<Q extends Record, A extends Record>(
             new ShardQuestion<>(24, OutboxLoads.Query.class, OutboxLoads.class, "outboxes", Retry.BRIEF);
 
     /** Whether the target of an outbox would accept its first message. From format version 7 on. */
-    public static final ShardQuestion<ForwardProspect.Query, ForwardProspect> FORWARD_PROSPECT =
-            new ShardQuestion<>(26, ForwardProspect.Query.class, ForwardProspect.class, "forward-prospect", Retry.NEVER);
+    public static final ShardQuestion<ForwardProspect.Query, ForwardProspect> FORWARD_PROSPECT = new ShardQuestion<>(
+            26, ForwardProspect.Query.class, ForwardProspect.class, "forward-prospect", Retry.NEVER);
 
     /** Policies of a home group, for its other partitions. From format version 5 on. */
     public static final ShardQuestion<PolicyPage.Query, PolicyPage> HOME_POLICIES =

@@ -87,8 +87,7 @@ class RoomClaimsTest {
 
     /** One round, as the leader runs it for a claim. */
     private void forward(int maxCount) {
-        long waitingCount =
-                shards.of(SOURCE).machine.outboxes().head(OUTBOX, 1).waitingCount();
+        long waitingCount = shards.of(SOURCE).machine.outboxes().head(OUTBOX, 1).waitingCount();
         ForwardCommand forward = shards.read(OUTBOX, maxCount);
         shards.apply(shards.send(target(), OUTBOX, prospect().isClaimed() ? forward.outOf(waitingCount) : forward)
                 .forGroup(TENANT, SOURCE));

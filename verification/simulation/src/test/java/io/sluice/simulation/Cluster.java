@@ -79,6 +79,7 @@ final class Cluster {
     long heapCapacityBytes = HeapAccount.unlimited().capacityBytes();
 
     private boolean stopped;
+    private boolean resting;
 
     Cluster(long seed, Path folder) {
         this.seed = seed;
@@ -184,6 +185,7 @@ final class Cluster {
             world.runFor(1_000);
         }
         missing().forEach(world::violation);
+        resting = true;
         idle.awaitSilence();
         counts().forEach((what, count) -> {
             if (count <= 0) {
@@ -213,6 +215,11 @@ final class Cluster {
     /** Whether clients have stopped making new work. */
     boolean isStopped() {
         return stopped;
+    }
+
+    /** Whether clients have also stopped asking for messages and offsets. Consumers and readers by offset still wait. */
+    boolean isResting() {
+        return resting;
     }
 
     /** Returns false if the condition does not come to hold. */

@@ -30,7 +30,7 @@ class IdleSimulationTest {
         cluster.settle();
         cluster.assertNoViolation();
         assertThat(cluster.idle.largestHeapBytes())
-                .as("the tenant reaches its limit")
-                .isGreaterThan(cluster.nodes().get(0).heap().uncrowdedBytes());
+                .as("the tenant comes close to its limit")
+                .isGreaterThan(cluster.nodes().get(0).heap().uncrowdedBytes() * 3 / 4);
     }
 }

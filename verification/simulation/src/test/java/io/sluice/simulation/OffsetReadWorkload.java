@@ -115,6 +115,9 @@ final class OffsetReadWorkload implements Workload {
         }
 
         private void findEnd() {
+            if (cluster.isResting()) {
+                return;
+            }
             Written stream = cluster.world.pick(streams);
             int confirmedCount = stream.confirmed.size();
             client.read(

@@ -49,7 +49,7 @@ final class SimPuller implements SimClient.Use {
     }
 
     private void receive() {
-        if (!once || !answered) {
+        if ((!once || !answered) && !client.cluster.isResting()) {
             int waitMs = answered && world.chance(0.7) ? 1_500 : 0;
             client.request(
                     id -> new Receive(id, 1 + world.random.nextInt(20), 0, waitMs, LEASE_MS, address, spec),

@@ -408,7 +408,9 @@ final class SimReplica {
         @Override
         public CompletionStage<Long> append(ByteBuffer entry) {
             raft.appendedCount++;
-            raft.lastAppended = ByteBuffer.allocate(entry.remaining()).put(entry.duplicate()).flip();
+            raft.lastAppended = ByteBuffer.allocate(entry.remaining())
+                    .put(entry.duplicate())
+                    .flip();
             raft.compressedCount += CompressedEntry.isCompressed(entry) ? 1 : 0;
             if (!raft.faults.fails(entry)) {
                 return store(entry);

@@ -81,7 +81,9 @@ final class WaitingWorkload implements Workload {
 
     private void send(SimProducer producer, String queue, List<Message> messages, SimProducer.Framing framing) {
         Destination destination = queues.get(queue);
-        List<String> bodies = messages.stream().map(message -> new String(message.body(), UTF_8)).toList();
+        List<String> bodies = messages.stream()
+                .map(message -> new String(message.body(), UTF_8))
+                .toList();
         bodies.forEach(destination::allow);
         producer.publish(framing, () -> bodies.forEach(destination::expect), code -> {
             bodies.forEach(destination::forbid);
@@ -93,7 +95,8 @@ final class WaitingWorkload implements Workload {
     public void finish() {
         cluster.idle.awaitSilence();
         new SimSubscriber(cluster.client(full), "work", SubscriptionSpec.NONE, queues.get("work")::consume);
-        new SimSubscriber(cluster.client(full), "topic", new SubscriptionSpec("s", "#", true), queues.get("topic")::consume);
+        new SimSubscriber(
+                cluster.client(full), "topic", new SubscriptionSpec("s", "#", true), queues.get("topic")::consume);
         new SimSubscriber(cluster.client(timers), "delayed", SubscriptionSpec.NONE, queues.get("delayed")::consume);
     }
 

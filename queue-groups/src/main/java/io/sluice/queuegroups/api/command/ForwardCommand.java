@@ -63,7 +63,8 @@ public record ForwardCommand(
 
     @Override
     public int flags() {
-        return (refusableCount == 0 && subscription.isEmpty() ? 0 : EXTENDED) | (remainingCount > 0 ? HAS_REMAINING : 0);
+        return (refusableCount == 0 && subscription.isEmpty() ? 0 : EXTENDED)
+                | (remainingCount > 0 ? HAS_REMAINING : 0);
     }
 
     @Override
@@ -84,7 +85,14 @@ public record ForwardCommand(
 
     public ForwardCommand to(long otherQueueId) {
         return new ForwardCommand(
-                otherQueueId, fromGroupId, firstPosition, count, refusableCount, subscription, remainingCount, messages);
+                otherQueueId,
+                fromGroupId,
+                firstPosition,
+                count,
+                refusableCount,
+                subscription,
+                remainingCount,
+                messages);
     }
 
     /** Returns a copy that says how many further messages wait, given the number of all messages in the outbox. */

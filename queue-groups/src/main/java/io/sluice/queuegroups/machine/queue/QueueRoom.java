@@ -24,7 +24,10 @@ sealed interface QueueRoom {
         }
         return queue instanceof TopicQueue topic
                 ? new OfTopic(topic.lists())
-                : new OfWork(queue.definition(), Objects.requireNonNull(queue.backlog()).limits(), queues);
+                : new OfWork(
+                        queue.definition(),
+                        Objects.requireNonNull(queue.backlog()).limits(),
+                        queues);
     }
 
     /** Returns what a message needs that the queue has just refused. */

@@ -159,7 +159,8 @@ public final class RoomClaims {
             int takenCount,
             @Nullable NewRun refused,
             ByteBuffer entry) {
-        if (!context.shard().has(FormatFeature.OUTBOX_TURNS) || queue.definition().isStream()) {
+        if (!context.shard().has(FormatFeature.OUTBOX_TURNS)
+                || queue.definition().isStream()) {
             return;
         }
         long position = forward.firstPosition() + takenCount;

@@ -85,9 +85,14 @@ public final class ForwardRounds {
         }
         Future<Long> sent = shard < 0
                 ? Future.succeededFuture(1L)
-                : attempt(shard, id, new QueueId(id.toGroupId(), 0), 0, refusals, asked -> router.sendOnce(
-                                shard, markers.forGroup(id.tenantId(), id.toGroupId()))
-                        .map(1L));
+                : attempt(
+                        shard,
+                        id,
+                        new QueueId(id.toGroupId(), 0),
+                        0,
+                        refusals,
+                        asked -> router.sendOnce(shard, markers.forGroup(id.tenantId(), id.toGroupId()))
+                                .map(1L));
         return sent.compose(logged -> logged == 0 || leader.pausesOutboxes(id.tenantId())
                 ? Future.succeededFuture(0L)
                 : release(id, markers.arrivedAt(id.toGroupId()))
