@@ -182,9 +182,8 @@ public enum CommandType {
         known |= this == PUBLISH && FormatFeature.KEYED_DIGESTS.isIn(layout) ? ShardCommand.KEYED_DIGEST : 0;
         known |= this == PUBLISH && FormatFeature.EARLY_CONFIRMS.isIn(layout) ? ShardCommand.EARLY_CONFIRM : 0;
         known |= this == PUBLISH && FormatFeature.SHARING.isIn(layout) ? ShardCommand.LINKED : 0;
-        known |= this == FORWARD && FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0;
+        known |= this == FORWARD ? forwardFlags(layout) : 0;
         known |= (this == FORWARD || this == FORWARDED) && FormatFeature.OUTCOMES_ON_ARRIVAL.isIn(layout) ? 0b1 : 0;
-        known |= this == FORWARD && FormatFeature.OUTBOX_TURNS.isIn(layout) ? 0b10 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.PARTITION_POLICIES.isIn(layout) ? 0b1 : 0;
         known |= this == DEFINE_QUEUE && FormatFeature.QUEUE_ROLES.isIn(layout) ? 0b10 : 0;
         known |= heapFlags(layout);
@@ -208,6 +207,11 @@ public enum CommandType {
             case OPEN_PRODUCER, PUBLISH, SKIP_SEQUENCES, SUBSCRIBE, RECEIVE, CLAIM, CHANGE_PRESENCE, TRANSACT -> true;
             default -> false;
         };
+    }
+
+    private static int forwardFlags(int layout) {
+        return (FormatFeature.GUARDED_CHANGES.isIn(layout) ? ShardCommand.FAR_OVER_LIMIT : 0)
+                | (FormatFeature.OUTBOX_TURNS.isIn(layout) ? 0b10 : 0);
     }
 
     private static int relocateFlags(int layout) {

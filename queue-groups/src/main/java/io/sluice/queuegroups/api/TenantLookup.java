@@ -19,7 +19,7 @@ public interface TenantLookup {
     /** Returns the tenant's name for its meters, or an empty string for an unknown or deleted tenant. */
     String name(long tenantId);
 
-    /** Returns the account to which the shards charge their heap. The shards call this method once. */
+    /** Returns the account to which the shards charge their heap. The shards ask when they start. */
     default HeapAccount heap() {
         return HeapAccount.unlimited();
     }

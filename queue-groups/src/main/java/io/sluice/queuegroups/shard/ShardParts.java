@@ -272,8 +272,7 @@ final class ShardParts {
         OutboxStats stats = new OutboxStats(shard, env.meters(), env.tenants(), clock);
         int maxBytes = Math.min(env.log().batchBytes(), env.log().maxEntryBytes() / 2);
         OutboxReader reader = new OutboxReader(messages, maxBytes);
-        ForwardRounds rounds = new ForwardRounds(
-                context, leader, reader, node.router(), env, stats, node.stats().heap());
+        ForwardRounds rounds = new ForwardRounds(context, leader, reader, node.router(), env, stats);
         return new Forwarder(context, leader, rounds, stats);
     }
 

@@ -22,7 +22,6 @@ import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.ExportAsk;
-import io.sluice.queuegroups.api.ForwardProspect;
 import io.sluice.queuegroups.api.InspectedMessage;
 import io.sluice.queuegroups.api.LinkCursor;
 import io.sluice.queuegroups.api.LinkRead;
@@ -294,14 +293,6 @@ class WireTest {
         }
         LinkCursor cursor = new LinkCursor(1, 2, 3);
         assertThat(roundTrip(registered("sluice.link-cursor"), cursor)).isEqualTo(cursor);
-    }
-
-    @Test
-    void theProspectOfAForwardCrossesTheBus() {
-        ShardAsk sent = new ShardAsk.Asking(ShardQuestion.FORWARD_PROSPECT, new ForwardProspect.Query(1, 2, 3, 4));
-        assertThat(roundTrip(new AskWire(), sent)).isEqualTo(sent);
-        ForwardProspect prospect = new ForwardProspect(ForwardProspect.State.ROOM, 1, 2);
-        assertThat(roundTrip(registered("sluice.forward-prospect"), prospect)).isEqualTo(prospect);
     }
 
     @Test

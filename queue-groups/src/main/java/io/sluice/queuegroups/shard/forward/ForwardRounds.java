@@ -50,15 +50,14 @@ public final class ForwardRounds {
             OutboxReader reader,
             ShardRouter router,
             QueueGroupsEnvironment env,
-            OutboxStats stats,
-            HeapAccount heap) {
+            OutboxStats stats) {
         this.context = context;
         this.leader = leader;
         this.reader = reader;
         this.router = router;
         this.env = env;
         this.stats = stats;
-        this.heap = heap;
+        this.heap = env.tenants().heap();
     }
 
     /**
