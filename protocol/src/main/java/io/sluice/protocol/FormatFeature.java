@@ -250,6 +250,8 @@ public enum FormatFeature {
     KEPT_GRACE(7),
     /** An outbox gets the room of a full queue before later publishes do. */
     OUTBOX_TURNS(7),
+    /** A redrive or merge that waits for a full target causes no tick until its group changes. */
+    SLEEPING_REDRIVES(7),
     /** The leader evicts idle producers when the heap is short, and an evicted producer leaves a record. */
     EVICTED_PRODUCERS(7),
     /** An operator sets when transactional ids, consumer groups, sessions and subscriptions expire. */

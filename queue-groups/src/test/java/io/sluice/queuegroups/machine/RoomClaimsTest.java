@@ -21,6 +21,7 @@ import io.sluice.queuegroups.api.command.ForwardCommand;
 import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.PublishCommand;
+import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.TransactionParts;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.machine.Messages.Spec;
@@ -200,6 +201,82 @@ class RoomClaimsTest {
         assertThat(publishes(new Spec(3))).isFalse();
         target().nowMs += 1;
         assertThat(publishes(new Spec(3))).isTrue();
+    }
+
+    @Test
+    void aClaimWithoutRoomEndsIfItsOutboxIsNotHeardOf() {
+        begin(Map.of("maxBytes", 1_000L));
+        publishes(new Spec(1).withBody(600));
+        commit(new Spec(2).withBody(600));
+        forward(1);
+        target().nowMs += 86_400_000;
+        assertThat(publishes(new Spec(3))).isFalse();
+        target().nowMs += 100_000;
+        forward(1);
+        assertThat(publishes(new Spec(3))).isFalse();
+        target().nowMs += 149_999;
+        assertThat(publishes(new Spec(3))).isFalse();
+        target().nowMs += 1;
+        assertThat(publishes(new Spec(3))).isTrue();
+    }
+
+    @Test
+    void aWorkerCanStillAckAndPublishToItsOwnQueue() {
+        begin(Map.of("maxBytes", 1_000L));
+        publishes(new Spec(1).withBody(600));
+        commit(new Spec(2).withBody(600));
+        forward(1);
+        int epoch = only(shards.apply(target().subscribe(5, QUEUE, 1)), ShardEvent.Subscribed.class)
+                .get(0)
+                .epoch();
+        ByteBuffer next = Messages.encode(List.of(new Spec(3)));
+        var section = new PublishCommand.Section(QUEUE, 1, next.remaining(), 0);
+        var ack = new TransactionParts.Pushed(GROUP, 5, epoch, Harness.ack(1, 1));
+        var parts = new TransactionParts(List.of(GROUP), List.of(ack));
+        var sent = shards.apply(
+                new PublishCommand(publisherEpoch, ++publishCount, true, List.of(section), List.of(), next, parts)
+                        .from(TENANT, GROUP, ORIGIN, 1));
+        assertThat(only(sent, ShardEvent.Confirmed.class)).hasSize(1);
+        assertThat(prospect().state()).isEqualTo(ROOM);
+    }
+
+    @Test
+    void aSubscriptionThatHasRecoveredIsNotHeldUpByOneThatIsStillFull() {
+        begin(Map.of("form", "topic", "maxMessages", 3L, "subscriptions", Map.of("a", "a.#", "b", "*.b")));
+        Harness.plain(1, 3).forEach(message -> publishes(message.withKey("a.b")));
+        commit(new Spec(4).withKey("a.b"));
+        forward(1);
+        take(QUEUE, 3, new SubscriptionSpec("a", "a.#", true));
+        assertThat(Harness.plain(5, 3).stream().map(message -> publishes(message.withKey("a.x"))))
+                .containsExactly(true, true, false);
+    }
+
+    @Test
+    void redrivesIntoFullQueuesSleepUntilThereIsRoom() {
+        begin(Map.of());
+        Harness.plain(1, 4).forEach(this::publishes);
+        shards.queue(GROUP, 30, QueueOptions.DEFAULT.with(Map.of("maxMessages", 2L)));
+        shards.queue(GROUP, 31, QueueOptions.DEFAULT.with(Map.of("maxMessages", 1L)));
+        shards.apply(new RedriveCommand(QUEUE, 30, 100, 0).forGroup(TENANT, GROUP));
+        passSeconds(3);
+        shards.apply(new RedriveCommand(30, 31, 100, 0).forGroup(TENANT, GROUP));
+        passSeconds(5);
+        target().restart();
+        long restingIndex = target().index;
+        passSeconds(30);
+        assertThat(target().index).isEqualTo(restingIndex);
+
+        assertThat(take(31, 1, SubscriptionSpec.NONE)).containsExactly(1L);
+        passSeconds(3);
+        assertThat(take(31, 1, SubscriptionSpec.NONE)).containsExactly(2L);
+        assertThat(take(30, 2, SubscriptionSpec.NONE)).containsExactly(3L, 4L);
+    }
+
+    private void passSeconds(int count) {
+        for (int second = 0; second < count; second++) {
+            target().nowMs += 1_000;
+            shards.tick();
+        }
     }
 
     @Test

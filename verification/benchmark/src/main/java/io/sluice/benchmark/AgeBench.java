@@ -133,15 +133,6 @@ final class AgeBench implements Callable<Integer> {
                     "give at least 1 tenant, a positive --rate, 3 queues, 3 connections, a --period of 60, and"
                             + " --minutes for one period");
         }
-        LocalCluster.Spec nodes = Cluster.spec(options, nodeCount)
-                .withFlags(List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0"))
-                .withFlags(unscaled ? List.of() : SCALED)
-                // The state of an ended client expires after a week.
-                .withFlags(List.of(
-                        "--groups-producer-expiry-ms=" + periodSeconds + "s",
-                        "--groups-expiry-consumer-group-ms=" + periodSeconds + "s",
-                        "--groups-expiry-session-ms=" + periodSeconds + "s"))
-                .withJvmFlags(List.of("-XX:+AlwaysPreTouch"));
         var shape = new AgePlatform.Shape(
                 tenantCount,
                 queueCount,
@@ -150,7 +141,7 @@ final class AgeBench implements Callable<Integer> {
                 1_000L * periodSeconds,
                 testTenantCount,
                 freshClientCount);
-        try (Cluster cluster = Cluster.start(nodes);
+        try (Cluster cluster = Cluster.start(nodes());
                 AgePlatform platform = new AgePlatform(cluster.nodes(), shape)) {
             platform.start(
                     javaOnly
@@ -173,6 +164,18 @@ final class AgeBench implements Callable<Integer> {
             }
             return report(platform);
         }
+    }
+
+    private LocalCluster.Spec nodes() {
+        return Cluster.spec(options, nodeCount)
+                .withFlags(List.of("--amqp-port=0", "--mqtt-port=0", "--kafka-port=0"))
+                .withFlags(unscaled ? List.of() : SCALED)
+                // The state of an ended client expires after a week.
+                .withFlags(List.of(
+                        "--groups-producer-expiry-ms=" + periodSeconds + "s",
+                        "--groups-expiry-consumer-group-ms=" + periodSeconds + "s",
+                        "--groups-expiry-session-ms=" + periodSeconds + "s"))
+                .withJvmFlags(List.of("-XX:+AlwaysPreTouch"));
     }
 
     /**

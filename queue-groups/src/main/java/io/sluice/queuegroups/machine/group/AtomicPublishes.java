@@ -51,6 +51,7 @@ record AtomicPublishes(GroupContext context, Queues queues) {
             return false;
         }
         AtomicMessages atomicMessages = new AtomicMessages(queues, command.entry());
+        atomicMessages.settlesIn(acks::concerns);
         parts.forEach(part -> atomicMessages.add(Objects.requireNonNull(part.queue()), part.newRuns()));
         AtomicMessages.Shortage shortage = atomicMessages.prepareAndCheck(0);
         if (shortage == null) {

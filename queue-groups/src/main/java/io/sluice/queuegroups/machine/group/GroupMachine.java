@@ -361,6 +361,7 @@ public final class GroupMachine {
      */
     private long dispatch() {
         long nextMs = Run.NEVER;
+        queues.scheduler().wakeRedrives();
         do {
             consumers.wakeShared();
             nextMs = Math.min(nextMs, queues.scheduler().dispatch());

@@ -66,6 +66,10 @@ public final class PulledAcks {
         return 0;
     }
 
+    boolean concerns(long queueId) {
+        return parts.stream().anyMatch(part -> part.ack().queueId() == queueId);
+    }
+
     /** Applies the acks that are still valid, skips the others, and returns the number of acked messages. */
     int apply() {
         int acked = 0;

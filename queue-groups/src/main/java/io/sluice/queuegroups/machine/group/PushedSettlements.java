@@ -78,6 +78,10 @@ final class PushedSettlements {
         return firstStale;
     }
 
+    boolean concerns(long queueId) {
+        return checked.stream().anyMatch(each -> each.subscriber.queueId() == queueId);
+    }
+
     /**
      * Applies the mark and the settlements, and returns the number of acked messages. Call it only if
      * {@link #firstStale()} is null; otherwise it would apply just the items before the stale one.

@@ -251,6 +251,9 @@ final class QueueCommands {
                 ? queues.partitions().scanner(command, area, firstOrdinal)
                 : new MessageScanner(command.entry(), area, firstOrdinal, context);
         long response = forward(command, forward, scanner);
+        if (response == 0) {
+            queues.scheduler().noteRefusedForward();
+        }
         // A closed queue opens, and the routing budget of an entry is renewed, without any command.
         if (response == 0 && !queues.inboxes().anyClosed() && !new RoutingBudget(context, false).hasZeroLimit()) {
             context.ledger().countFutileForward();

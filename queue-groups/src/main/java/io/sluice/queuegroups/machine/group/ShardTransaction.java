@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,7 @@ public final class ShardTransaction {
                 || !checkMandatory(outcomes)
                 || !evaluateSelectors(outcomes)
                 || !AtomicPublishes.checkAcceptable(directParts, command, 1, outcomes)
-                || !tryFreeCapacity(outcomes)) {
+                || !tryFreeCapacity(queueId -> pulled.concerns(queueId) || pushed.concerns(queueId), outcomes)) {
             return;
         }
         // The acks are still valid. The capacity check removed only expired messages that were not checked out, and
@@ -241,7 +242,7 @@ public final class ShardTransaction {
      * Removes expired messages from the queues, and returns whether the direct messages and the new outboxes then fit.
      * If not, rejects the transaction. The target queues of outgoing messages are not checked.
      */
-    private boolean tryFreeCapacity(PublishOutcomes outcomes) {
+    private boolean tryFreeCapacity(LongPredicate isSettledIn, PublishOutcomes outcomes) {
         long opened = outgoing.keySet().stream()
                 .filter(to -> !outboxes().has(to.queueId()))
                 .count();
@@ -255,6 +256,7 @@ public final class ShardTransaction {
         }
         long ids = 0;
         for (Map.Entry<GroupMachine, AtomicMessages> each : direct.entrySet()) {
+            each.getValue().settlesIn(isSettledIn);
             AtomicMessages.Shortage shortage = publish.isRouted()
                     ? each.getValue().prepareAndCheckRouted()
                     : each.getValue().prepareAndCheck(ids);

@@ -86,7 +86,7 @@ sealed interface QueueRoom {
                     1,
                     bytes,
                     listsOf(single, entry)
-                            .filter(list -> !list.hasRoomFor(bytes))
+                            .filter(list -> !list.hasRoomFor(1, bytes))
                             .map(list -> list.id)
                             .sorted()
                             .limit(MAX_LISTS)
@@ -103,7 +103,7 @@ sealed interface QueueRoom {
 
         @Override
         public boolean satisfies(RoomNeed need) {
-            return listsOf(need).allMatch(list -> list.hasRoomFor(need.bytes()));
+            return listsOf(need).allMatch(list -> list.hasRoomFor(1, need.bytes()));
         }
 
         @Override
@@ -113,7 +113,11 @@ sealed interface QueueRoom {
 
         @Override
         public boolean competes(NewRun single, ByteBuffer entry, RoomNeed need) {
-            return listsOf(single, entry).anyMatch(list -> need.listIds().contains(list.id));
+            // While another list holds the waiting message up, a list with room keeps only enough for that message.
+            boolean entersNow = satisfies(need);
+            return listsOf(single, entry)
+                    .filter(list -> need.listIds().contains(list.id))
+                    .anyMatch(list -> entersNow || !list.hasRoomFor(2, need.bytes() + single.countedBytes()));
         }
     }
 

@@ -7,6 +7,7 @@ import io.sluice.queuegroups.machine.state.StateMap;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
 import io.sluice.queuegroups.machine.subscription.Subscription;
+import it.unimi.dsi.fastutil.longs.LongAVLTreeSet;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import java.util.ArrayDeque;
@@ -35,6 +36,14 @@ public final class QueueScheduler {
 
     /** The temporary queues that this command has dispatched. It is empty between two commands. */
     private final ArrayDeque<Queue> dispatchedTemporary = new ArrayDeque<>(1);
+
+    /** The ids of the queues whose redrive sleeps, except frozen ones. */
+    private final LongAVLTreeSet sleeping = new LongAVLTreeSet();
+
+    /** The queues that this command or tick has touched only to find that their work must still wait. */
+    private final ObjectLinkedOpenHashSet<Queue> stillWaiting = new ObjectLinkedOpenHashSet<>(0);
+
+    private boolean refusedForward;
 
     QueueScheduler(GroupContext context, Queues queues, StateMap<Queue> byId) {
         this.context = context;
@@ -76,6 +85,35 @@ public final class QueueScheduler {
     /** Returns whether any queue needs a further {@link #dispatch}, although no tick is due for it. */
     public boolean anyUnfinished() {
         return !unfinished.isEmpty();
+    }
+
+    /** Records that this command is a FORWARD of which no message was accepted. */
+    public void noteRefusedForward() {
+        refusedForward = true;
+    }
+
+    /**
+     * Wakes and touches the sleeping redrives, unless this command or tick has only found that work must still wait.
+     * Otherwise two such tasks would keep each other awake. Call it once, before {@link #dispatch}.
+     */
+    public void wakeRedrives() {
+        boolean unchanged = refusedForward || !stillWaiting.isEmpty() && stillWaiting.containsAll(touched);
+        refusedForward = false;
+        stillWaiting.clear();
+        // A closed queue opens without any command.
+        if (!sleeping.isEmpty() && (!unchanged || queues.inboxes().anyClosed())) {
+            for (long queueId : sleeping.toLongArray()) {
+                if (byId.find(queueId) instanceof WorkQueue work) {
+                    work.runningRedrive().wake();
+                    touch(work);
+                }
+            }
+            sleeping.clear();
+        }
+    }
+
+    private static boolean sleeps(Queue queue) {
+        return queue instanceof WorkQueue work && work.runningRedrive().isAsleep();
     }
 
     /**
@@ -123,12 +161,14 @@ public final class QueueScheduler {
         if (exists && queues.softDeleted().isFrozen(queue.definition().queueId())) {
             due.remove(queue.definition().queueId());
             unfinished.remove(queue);
+            sleeping.remove(queue.definition().queueId());
             queues.softDeleted().recount(queue);
             return Run.NEVER;
         }
         long dueMs = due.update(queue, dueMs(queue), exists);
         if (exists) {
             updateUnfinished(queue);
+            updateSleeping(queue);
         }
         return dueMs;
     }
@@ -137,6 +177,14 @@ public final class QueueScheduler {
         return Math.min(
                 queue.nextDueMs(),
                 queues.deferred().nextDueMs(queue.definition().queueId()));
+    }
+
+    private void updateSleeping(Queue queue) {
+        if (sleeps(queue)) {
+            sleeping.add(queue.definition().queueId());
+        } else if (!sleeping.isEmpty()) {
+            sleeping.remove(queue.definition().queueId());
+        }
     }
 
     private void updateUnfinished(Queue queue) {
@@ -167,7 +215,12 @@ public final class QueueScheduler {
                 : Math.floorMod(context.shard().index() * LARGE_PRIME, ids.size());
         for (int i = 0; i < ids.size() && budget.visit(); i++) {
             Queue queue = byId.get(ids.getLong((first + i) % ids.size()));
+            long storedBefore = queue instanceof WorkQueue ? queue.storedMessages() : 0;
             queue.tick(budget);
+            updateSleeping(queue);
+            if (sleeps(queue) && queue.storedMessages() == storedBefore) {
+                stillWaiting.add(queue);
+            }
             queues.deferred().tick(queue.definition(), budget);
             touch(queue);
         }
@@ -185,6 +238,7 @@ public final class QueueScheduler {
 
     /** Removes the due times of a queue. */
     void unschedule(long queueId) {
+        sleeping.remove(queueId);
         due.remove(queueId);
     }
 
@@ -194,6 +248,7 @@ public final class QueueScheduler {
 
     void verify(Queue queue) {
         Check.that(queue.needsDispatch() == unfinished.contains(queue), "unfinished queues are wrong");
+        Check.that(sleeps(queue) == sleeping.contains(queue.definition().queueId()), "sleeping redrives are wrong");
         due.verify(queue, dueMs(queue));
     }
 }

@@ -26,6 +26,12 @@ public final class RoomClaims {
     /** How long a queue keeps free room for an outbox that does not use it, since it was purged or is unavailable. */
     static final long LAPSE_MS = 5_000;
 
+    /**
+     * How long a claim without room may reject publishes although its outbox is not heard of. A rejected publish makes
+     * a living outbox try again within a minute.
+     */
+    static final long UNHEARD_MS = 150_000;
+
     private final GroupContext context;
     private final Queues queues;
     private final StateMap<OfQueue> byQueue = new StateMap<>();
@@ -39,14 +45,30 @@ public final class RoomClaims {
      * @param position the outbox position of the first message that waits
      * @param endPosition the claim ends when the messages below this position have entered; 0 until one has entered
      * @param lapseMs the machine time at which the claim ends unless a FORWARD arrives; 0 while there is no room
+     * @param unheardMs when the claim first rejected a publish after the outbox's last FORWARD, or 0
      */
-    record Claim(long inboxId, long fromGroupId, long position, long endPosition, RoomNeed need, long lapseMs) {
+    record Claim(
+            long inboxId,
+            long fromGroupId,
+            long position,
+            long endPosition,
+            RoomNeed need,
+            long lapseMs,
+            long unheardMs) {
+        Claim(ForwardCommand forward, long position, long endPosition, RoomNeed need) {
+            this(forward.queueId(), forward.fromGroupId(), position, endPosition, need, 0, 0);
+        }
+
         boolean isOf(long otherInboxId, long otherGroupId) {
             return inboxId == otherInboxId && fromGroupId == otherGroupId;
         }
 
         Claim lapsingAt(long timeMs) {
-            return new Claim(inboxId, fromGroupId, position, endPosition, need, timeMs);
+            return new Claim(inboxId, fromGroupId, position, endPosition, need, timeMs, unheardMs);
+        }
+
+        Claim rejectingAt(long nowMs) {
+            return unheardMs != 0 ? this : new Claim(inboxId, fromGroupId, position, endPosition, need, lapseMs, nowMs);
         }
     }
 
@@ -100,6 +122,11 @@ public final class RoomClaims {
                     && !queues.deduplication()
                             .withoutDuplicates(queue, List.of(single), entry)
                             .isEmpty()) {
+                set(
+                        queueId,
+                        claimsOn(queueId).stream()
+                                .map(claim -> claim.rejectingAt(context.nowMs()))
+                                .toList());
                 return singles.subList(0, i);
             }
         }
@@ -116,7 +143,7 @@ public final class RoomClaims {
         for (Claim claim : claimsOn(queue.definition().queueId())) {
             boolean purged = claim.fromGroupId == context.groupId()
                     && queues.outboxes().firstPosition(claim.inboxId) > claim.position;
-            if (purged) {
+            if (purged || claim.unheardMs != 0 && context.nowMs() - claim.unheardMs >= UNHEARD_MS) {
                 continue;
             }
             if (!room.satisfies(claim.need)) {
@@ -169,16 +196,16 @@ public final class RoomClaims {
             RoomNeed need = room.needOf(refused, entry);
             // If there is room, the queue has refused the message for another reason.
             if (!room.satisfies(need)) {
-                add(queue, new Claim(forward.queueId(), forward.fromGroupId(), position, 0, need, 0));
+                add(queue, new Claim(forward, position, 0, need));
             }
         } else if (refused == null && before != null && takenCount > 0) {
-            // The end is fixed once, so that an outbox which never becomes empty cannot keep the queue to itself.
+            // Only a refusal moves the end, so an outbox that is never empty cannot keep a queue with room to itself.
             long end = before.endPosition != 0
                     ? before.endPosition
                     : forward.firstPosition() + forward.count() + forward.remainingCount();
             if (position < end) {
                 RoomNeed need = before.need.ofNextMessage(queue);
-                add(queue, new Claim(forward.queueId(), forward.fromGroupId(), position, end, need, 0));
+                add(queue, new Claim(forward, position, end, need));
             }
         }
     }
@@ -221,6 +248,7 @@ public final class RoomClaims {
                 to.varint(claim.endPosition);
                 claim.need.write(to);
                 to.varint(claim.lapseMs);
+                to.varint(claim.unheardMs);
             }
         });
     }
@@ -236,6 +264,7 @@ public final class RoomClaims {
                         in.varint(),
                         in.varint(),
                         RoomNeed.read(in),
+                        in.varint(),
                         in.varint()));
             }
             set(queueId, claims);

@@ -268,6 +268,10 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         undelivered.adoptRedriven(run);
     }
 
+    Redrive runningRedrive() {
+        return redrive;
+    }
+
     @Override
     public void stopRedrive() {
         redrive.stop();

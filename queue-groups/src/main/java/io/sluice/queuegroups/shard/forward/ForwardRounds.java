@@ -177,7 +177,10 @@ public final class ForwardRounds {
                     return router.redrive(shard, command).andThen(response -> {
                         if (response.succeeded()) {
                             long takenCount = Math.max(0, response.result());
-                            refusals.attempted(asked, read.count(), command.sizeBytes(), takenCount, steadyMs());
+                            // A limit that was crossed meanwhile may have caused the refusal.
+                            boolean same = asked != null && asked.tenantLimits() == exceededLimits(id);
+                            refusals.attempted(
+                                    same ? asked : null, read.count(), command.sizeBytes(), takenCount, steadyMs());
                         }
                     });
                 });

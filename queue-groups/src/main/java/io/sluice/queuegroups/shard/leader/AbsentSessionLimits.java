@@ -37,11 +37,12 @@ record AbsentSessionLimits(HeapAccount account) {
         if (!FormatFeature.ABSENT_SESSIONS_FIRST.isIn(machine.machineVersion())) {
             return due;
         }
+        long shareBytes = topics.isEmpty() ? 0 : shareWithoutBuffers();
         topics.forEach((tenantId, ids) -> {
             for (QueueId id : ids) {
                 AbsentBacklog backlog = machine.queues().absentBacklog(id.groupId(), id.queueId());
                 if (backlog != null && machine.queues().mayDropForAbsentSessions(id.groupId(), id.queueId())) {
-                    long wanted = wanted(tenantId, backlog.usedHeapBytes());
+                    long wanted = wanted(tenantId, backlog.usedHeapBytes(), shareBytes);
                     if (isWorthLogging(backlog, wanted)) {
                         due.add(new LimitAbsentSessionsCommand(id.queueId(), wanted).forGroup(tenantId, id.groupId()));
                     }
@@ -51,9 +52,15 @@ record AbsentSessionLimits(HeapAccount account) {
         return due;
     }
 
-    private long wanted(long tenantId, long usedBytes) {
-        long shareBytes = account.shareBytes();
-        // Buffers come and go within a moment, so they are no reason to drop a message.
+    /** The buffers of any tenant come and go within a moment, so they are no reason to drop a message. */
+    private long shareWithoutBuffers() {
+        long bufferBytes = account.tenants().stream()
+                .mapToLong(tenantId -> account.heldBytes(tenantId, HeapUse.BUFFERS))
+                .sum();
+        return account.shareBytes(account.usedBytes() - bufferBytes);
+    }
+
+    private long wanted(long tenantId, long usedBytes, long shareBytes) {
         long otherBytes = account.heldBytes(tenantId) - account.heldBytes(tenantId, HeapUse.BUFFERS) - usedBytes;
         long leftBytes = shareBytes - shareBytes / SMALL_PART - otherBytes;
         return Math.max(Math.max(MIN_BYTES, shareBytes / SMALL_PART), Math.min(shareBytes / 2, leftBytes));

@@ -121,6 +121,13 @@ class AbsentSessionLimitsTest {
     }
 
     @Test
+    void aNeighboursBuffersCostNoMessage() throws Exception {
+        account.charge(TENANT + 1, HeapUse.BUFFERS, account.capacityBytes() / 2);
+        shard.passAlive(2_000);
+        assertThat(waitingCount()).isEqualTo(SESSION_COUNT * MESSAGE_COUNT);
+    }
+
+    @Test
     void aSuspendedTenantLosesNothing() throws Exception {
         shard.send(new SuspendGroupCommand(true, false).forGroup(TENANT, GROUP));
         shard.awaitIdle();

@@ -4,6 +4,7 @@ import io.sluice.protocol.DeadLetterReason;
 import io.sluice.queuegroups.machine.queue.PartitionOutboxes;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.Queues;
+import io.sluice.queuegroups.machine.queue.RoomClaims;
 import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.queue.messages.RoutingBudget;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,8 @@ public final class AtomicMessages {
 
     private final Map<Queue, List<NewRun>> skipped = new LinkedHashMap<>();
 
+    private LongPredicate isSettledIn = queueId -> false;
+
     /**
      * A queue that cannot store its messages, because it or the outbox of one of its partitions is full, or because the
      * tenant is at its limit of deduplication ids.
@@ -51,6 +55,14 @@ public final class AtomicMessages {
     public AtomicMessages(Queues queues, ByteBuffer entry) {
         this.queues = queues;
         this.entry = entry;
+    }
+
+    /**
+     * Lets the messages take {@linkplain RoomClaims claimed} room in the queues of which the same command settles
+     * messages. If those commands were rejected, such a queue would never get the room.
+     */
+    public void settlesIn(LongPredicate queueIds) {
+        isSettledIn = queueIds;
     }
 
     public void add(Queue queue, List<NewRun> newRuns) {
@@ -109,7 +121,8 @@ public final class AtomicMessages {
             MessageLoad load = MessageLoad.of(each.getValue());
             boolean noneStays = load.messages() == 0 && queue.definition().partitions() > 1;
             boolean fits = queues.partitions().canTake(queue, all.getOrDefault(queue, List.of()))
-                    && queues.claims().admitsAll(queue, each.getValue(), entry)
+                    && (isSettledIn.test(queue.definition().queueId())
+                            || queues.claims().admitsAll(queue, each.getValue(), entry))
                     && (noneStays
                             || queue.tryFreeCapacityFor(each.getValue(), entry)
                             || tryPlanDeadLettering(queue, load, arriving));

@@ -226,9 +226,9 @@ public final class TopicMessageList {
         return ListCapacity.freeCapacityFor(this, messages, bytes);
     }
 
-    /** Returns whether one message of this size fits, or may fit once read messages are released. Changes no state. */
-    public boolean hasRoomFor(long bytes) {
-        return hasReleasableMessages() || ListCapacity.canAccept(this, 1, bytes);
+    /** Returns whether these messages fit, or may fit once read messages are released. Changes no state. */
+    public boolean hasRoomFor(long messages, long bytes) {
+        return hasReleasableMessages() || ListCapacity.canAccept(this, messages, bytes);
     }
 
     /** Returns whether a ready message's own TTL may have ended. Replicas may differ in this, so only queries ask. */

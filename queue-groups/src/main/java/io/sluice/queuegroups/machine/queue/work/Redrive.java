@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * operator starts it, and each tick then takes one <em>step</em>, at the requested rate. Each {@code WorkQueue} has one
  * instance, so it has at most one redrive at a time.
  *
- * <p>A redrive displaces no message in its target, and waits while the target is full. It moves only
+ * <p>A redrive displaces no message in its target, and sleeps while the target is full. It moves only
  * {@link AvailableMessages} that were already in the queue when it began, so messages that are dead-lettered again
  * stay. Expired messages that it visits are not moved, but expire as they would in a tick.
  *
@@ -88,6 +88,8 @@ public final class Redrive {
     private long rateMoved;
     /** The time of the next step, or {@link Run#NEVER} if no redrive is running. */
     private long dueMs = Run.NEVER;
+    /** Whether the next step waits for {@link #wake}, because the last one found that nothing can happen by itself. */
+    private boolean asleep;
     /** Null unless a redrive with a selector is running. */
     private @Nullable RedriveSelectorScan selectorScan;
 
@@ -114,6 +116,7 @@ public final class Redrive {
         moved = 0;
         startedMs = context.nowMs();
         stoppedEarly = false;
+        asleep = false;
         rateFromMs = context.nowMs();
         rateMoved = 0;
         dueMs = plannedCount == 0 ? Run.NEVER : context.nowMs();
@@ -151,12 +154,30 @@ public final class Redrive {
     public void stop() {
         endSelectorScan();
         stoppedEarly |= dueMs != Run.NEVER;
+        asleep = false;
         dueMs = Run.NEVER;
     }
 
-    /** Returns when the next step is due, or {@link Run#NEVER} if no redrive runs or a merge has nothing to move. */
+    /** Returns whether the redrive waits for a target, and takes no step before {@link #wake}. */
+    public boolean isAsleep() {
+        return asleep;
+    }
+
+    private void sleep() {
+        asleep = dueMs != Run.NEVER && context.shard().has(FormatFeature.SLEEPING_REDRIVES);
+    }
+
+    /** Lets the next step follow its pause, because the group has changed. The time asleep allows no burst. */
+    public void wake() {
+        asleep = false;
+        if (nextPosition != ALL_SENT) {
+            rateFromMs = Math.max(rateFromMs, context.nowMs());
+        }
+    }
+
+    /** Returns when the next step is due, or {@link Run#NEVER} if no redrive runs, or it sleeps or has nothing to move. */
     public long nextDueMs() {
-        return isMerge() && available.messages() == 0 ? Run.NEVER : dueMs;
+        return asleep || isMerge() && available.messages() == 0 ? Run.NEVER : dueMs;
     }
 
     /** Returns the status of the running or the last redrive, or null if there was none. */
@@ -216,6 +237,7 @@ public final class Redrive {
             rateFromMs = context.nowMs() + FULL_PAUSE_MS;
             rateMoved = 0;
             dueMs = rateFromMs;
+            sleep();
         } else {
             dueMs = perSecond == 0 ? context.nowMs() : Math.max(context.nowMs() + PAUSE_MS, nextAllowedMs());
         }
@@ -232,6 +254,8 @@ public final class Redrive {
         dueMs = context.nowMs() + (step.targetFull || !step.stopped && available.messages() > 0 ? FULL_PAUSE_MS : 0);
         if (step.skippedRuns > 0) {
             stop();
+        } else if (step.targetFull) {
+            sleep();
         }
     }
 
@@ -239,6 +263,7 @@ public final class Redrive {
     private void awaitArrival() {
         long pauseMs = Math.min(FULL_PAUSE_MS, PAUSE_MS + (context.nowMs() - rateFromMs) / 4);
         dueMs = deadLetters.isRedriving(toQueueId) ? context.nowMs() + pauseMs : Run.NEVER;
+        sleep();
     }
 
     /** Returns how many messages the rate allows now. */
@@ -367,6 +392,9 @@ public final class Redrive {
             out.varint(rateFromMs);
             out.varint(rateMoved);
             out.i64(dueMs);
+            if (out.has(FormatFeature.SLEEPING_REDRIVES)) {
+                out.bool(asleep);
+            }
             if (out.has(FormatFeature.REDRIVE_TARGET_NAME)) {
                 out.string(toName);
             }
@@ -391,6 +419,7 @@ public final class Redrive {
             rateFromMs = in.varint();
             rateMoved = in.varint();
             dueMs = in.i64();
+            asleep = in.has(FormatFeature.SLEEPING_REDRIVES) && in.bool();
             toName = in.has(FormatFeature.REDRIVE_TARGET_NAME) ? in.string() : "";
             selectorScan = available.startSelectorScan(
                     Selector.parse(in.has(FormatFeature.SELECTORS) ? in.string() : ""), endPosition);
