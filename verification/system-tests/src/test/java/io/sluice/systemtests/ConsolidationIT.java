@@ -49,12 +49,7 @@ class ConsolidationIT {
                             "/v1/encryption",
                             JsonObject.of("enabled", true).encode());
             key = node.onboard("acme", new JsonObject(), WORK);
-            node.define("acme", STREAM, JsonObject.of("form", "stream"));
-            node.define("acme", DEAD, JsonObject.of("priority", true));
-            node.define(
-                    "acme",
-                    "orders/full",
-                    JsonObject.of("maxMessages", 1, "overflow", "dead-letter", "deadLetterQueue", "dead"));
+            defineQueues(node);
             fill(node, key);
             Eventually.holds(
                     () -> metric(node, "sluice_shard_consolidated_messages_total") > 2 * COUNT
@@ -89,6 +84,15 @@ class ConsolidationIT {
             replay(node, "acme", key, WORK);
             replay(node, "acme", key, DEAD);
         }
+    }
+
+    private static void defineQueues(TestNode node) throws Exception {
+        node.define("acme", STREAM, JsonObject.of("form", "stream"));
+        node.define("acme", DEAD, JsonObject.of("priority", true));
+        node.define(
+                "acme",
+                "orders/full",
+                JsonObject.of("maxMessages", 1, "overflow", "dead-letter", "deadLetterQueue", "dead"));
     }
 
     private static void fill(TestNode node, String key) {
