@@ -43,11 +43,8 @@ class ConsolidationIT {
                 "--log-consolidate-after-ms=0",
                 "--log-consolidate-runs=8",
                 "--cluster-name=paged")) {
-            node.local()
-                    .admin(
-                            "PUT",
-                            "/v1/encryption",
-                            JsonObject.of("enabled", true).encode());
+            String enabled = JsonObject.of("enabled", true).encode();
+            node.local().admin("PUT", "/v1/encryption", enabled);
             key = node.onboard("acme", new JsonObject(), WORK);
             defineQueues(node);
             fill(node, key);
