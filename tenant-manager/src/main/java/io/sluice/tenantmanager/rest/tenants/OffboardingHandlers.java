@@ -85,11 +85,19 @@ public final class OffboardingHandlers {
         counted.onSuccess(contents -> {
             RetireTenant command = new RetireTenant(name, keepMs, contents.orElse(null));
             if (known == null || purge) {
-                changes.run(request, command, done -> deleted(name, known, done));
+                RetireTenant unchecked = unchecked(command, timed, state.has(FormatFeature.KEPT_GRACE));
+                changes.run(request, unchecked, done -> deleted(name, known, done));
             } else {
                 checkRoom(request, known, command, timed);
             }
         });
+    }
+
+    /** Returns the command for a tenant whose room is not checked. A chosen grace period still needs its terms. */
+    static RetireTenant unchecked(RetireTenant wanted, boolean chosen, boolean allowsTerms) {
+        return chosen && allowsTerms
+                ? new RetireTenant(wanted.tenant(), wanted.keepMs(), wanted.contents(), new GraceTerms(true, 0), null)
+                : wanted;
     }
 
     private void checkRoom(Request request, TenantRecord tenant, RetireTenant command, boolean chosen) {

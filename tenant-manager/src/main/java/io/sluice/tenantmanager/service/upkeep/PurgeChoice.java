@@ -62,8 +62,7 @@ final class PurgeChoice {
      */
     record Room(long freeHeapBytes, long heapBytes, long freeDiskBytes, boolean diskShort) {}
 
-    /** @param crowdedOut whether tenants with a chosen grace period take some of the room that it lacks */
-    record Purge(Kept kept, String reason, boolean crowdedOut) {
+    record Purge(Kept kept, String reason) {
         boolean isEarly() {
             return !reason.equals(DUE);
         }
@@ -81,7 +80,7 @@ final class PurgeChoice {
         PurgeChoice choice = new PurgeChoice();
         for (Kept each : kept) {
             if (each.tenant.purgeMs() <= nowMs) {
-                choice.purges.add(new Purge(each, DUE, false));
+                choice.purges.add(new Purge(each, DUE));
             } else if (each.tenant.hasChosenGrace()) {
                 choice.guaranteed.add(each);
             } else {
@@ -94,6 +93,13 @@ final class PurgeChoice {
         choice.fitDisk(room);
         choice.fitHeap(Math.max(room.heapBytes / HEAP_PARTS_ALWAYS_KEPT, room.freeHeapBytes / 2));
         return choice.purges;
+    }
+
+    /** Returns whether a tenant that is about to be deleted would fit if no tenant had to be kept as chosen. */
+    static boolean fitsWithoutGuaranteed(List<Kept> kept, Kept added, long nowMs, Room room) {
+        List<Kept> others =
+                kept.stream().filter(each -> !each.tenant.hasChosenGrace()).toList();
+        return of(others, added, nowMs, room).stream().noneMatch(each -> each.kept.id() == added.id());
     }
 
     /** Purges the oldest tenants of at least average size, since purging small ones would not help. */
@@ -111,7 +117,7 @@ final class PurgeChoice {
                     .filter(each -> each.diskBytes() >= bytes / others.size())
                     .min(Comparator.comparingLong(Kept::deletedMs))
                     .orElseThrow();
-            purge(oldest, DISK, guaranteedBytes > 0);
+            purge(oldest, DISK);
         }
     }
 
@@ -119,13 +125,11 @@ final class PurgeChoice {
         long roomBytes = maxBytes - sum(guaranteed, Kept::heapBytes);
         List<Kept> inOrder = inOrderForHeap();
         // No other tenant is purged in vain for one that can never fit.
-        inOrder.stream()
-                .filter(each -> each.heapBytes > roomBytes)
-                .forEach(each -> purge(each, HEAP, !guaranteed.isEmpty()));
+        inOrder.stream().filter(each -> each.heapBytes > roomBytes).forEach(each -> purge(each, HEAP));
         long bytes = sum(others.values(), Kept::heapBytes);
         for (Kept each : inOrder) {
             if (bytes > roomBytes && others.containsKey(each.id())) {
-                purge(each, HEAP, !guaranteed.isEmpty());
+                purge(each, HEAP);
                 bytes -= each.heapBytes;
             }
         }
@@ -133,7 +137,8 @@ final class PurgeChoice {
 
     /**
      * The tenants with the fewest messages come first, and among equals the oldest. The latest deletion with messages
-     * comes late, since a mistake is mostly noticed soon. One that asks for a chosen grace period comes last.
+     * comes late, since a mistake is mostly noticed soon. One that asks for a chosen grace period comes last, but
+     * before all tenants with messages if it has none.
      */
     private List<Kept> inOrderForHeap() {
         long latestMs = others.values().stream()
@@ -142,16 +147,17 @@ final class PurgeChoice {
                 .max()
                 .orElse(0);
         return others.values().stream()
-                .sorted(Comparator.<Kept, Boolean>comparing(each -> each.tenant.hasChosenGrace())
+                .sorted(Comparator.<Kept, Boolean>comparing(each -> each.messages > 0)
+                        .thenComparing(each -> each.tenant.hasChosenGrace())
                         .thenComparing(each -> each.messages > 0 && each.deletedMs() == latestMs)
                         .thenComparingLong(Kept::messages)
                         .thenComparingLong(Kept::deletedMs))
                 .toList();
     }
 
-    private void purge(Kept kept, String reason, boolean crowdedOut) {
+    private void purge(Kept kept, String reason) {
         others.remove(kept.id());
-        purges.add(new Purge(kept, reason, crowdedOut));
+        purges.add(new Purge(kept, reason));
     }
 
     private static long largestOnDisk(Collection<Kept> some) {

@@ -99,7 +99,12 @@ public final class TenantPurger implements AutoCloseable {
     }
 
     private Forecast forecast(DeletedTenant deleted) {
-        List<Purge> early = choose(deleted).stream().filter(Purge::isEarly).toList();
+        List<Kept> kept = measureKept();
+        Kept added = measure(deleted);
+        PurgeChoice.Room room = room(kept, deleted);
+        List<Purge> early = PurgeChoice.of(kept, added, nowMs.getAsLong(), room).stream()
+                .filter(Purge::isEarly)
+                .toList();
         Optional<Purge> own = early.stream()
                 .filter(each -> each.kept().id() == deleted.record().id())
                 .findAny();
@@ -108,7 +113,8 @@ public final class TenantPurger implements AutoCloseable {
         }
         boolean empty = own.get().kept().messages() == 0;
         Fate fate = empty ? Fate.PURGED : Fate.KEPT;
-        if (deleted.hasChosenGrace() || (!empty && own.get().crowdedOut())) {
+        if (deleted.hasChosenGrace()
+                || (!empty && PurgeChoice.fitsWithoutGuaranteed(kept, added, nowMs.getAsLong(), room))) {
             fate = Fate.REFUSED;
         }
         return new Forecast(fate, own.get().reason(), describe(early));
@@ -130,7 +136,7 @@ public final class TenantPurger implements AutoCloseable {
             return;
         }
         parts.vertx()
-                .executeBlocking(() -> choose(null).stream().limit(MAX_AT_ONCE).toList(), false)
+                .executeBlocking(() -> choose().stream().limit(MAX_AT_ONCE).toList(), false)
                 .compose(chosen ->
                         Future.join(chosen.stream().map(this::purge).toList()).map(chosen.size()))
                 .onComplete(count -> {
@@ -145,23 +151,29 @@ public final class TenantPurger implements AutoCloseable {
                 });
     }
 
-    private List<Purge> choose(@Nullable DeletedTenant added) {
+    private List<Purge> choose() {
+        List<Kept> kept = measureKept();
+        return PurgeChoice.of(kept, null, nowMs.getAsLong(), room(kept, null));
+    }
+
+    private List<Kept> measureKept() {
+        return state.offboarding().kept().values().stream().map(this::measure).toList();
+    }
+
+    private PurgeChoice.Room room(List<Kept> kept, @Nullable DeletedTenant added) {
         List<ClusterView.Node> nodes = parts.cluster().nodes().stream()
                 .filter(node -> node.alive() && node.freeDiskBytes() >= 0)
                 .toList();
-        List<Kept> kept =
-                state.offboarding().kept().values().stream().map(this::measure).toList();
         HeapAccount heap = parts.heap();
         long livingBytes = heap.usedBytes()
                 - heap.heldBytes(HeapAccount.KEPT)
                 - kept.stream().mapToLong(each -> heap.heldBytes(each.id())).sum()
                 - (added == null ? 0 : heap.heldBytes(added.record().id()));
-        PurgeChoice.Room room = new PurgeChoice.Room(
+        return new PurgeChoice.Room(
                 heap.capacityBytes() - livingBytes,
                 Runtime.getRuntime().maxMemory(),
                 nodes.stream().mapToLong(ClusterView.Node::freeDiskBytes).reduce(UNKNOWN_DISK_BYTES, Math::min),
                 nodes.stream().anyMatch(ClusterView.Node::diskShort));
-        return PurgeChoice.of(kept, added == null ? null : measure(added), nowMs.getAsLong(), room);
     }
 
     private Kept measure(DeletedTenant deleted) {

@@ -118,9 +118,27 @@ class PurgeChoiceTest {
     @Test
     void aNewDeletionDisplacesOnlyTenantsWithoutAChosenGracePeriod() {
         Kept first = chosen("first", 1, 0, 0);
-        assertThat(ifAdded(chosen("new", 9, 0, 0), first, large)).containsExactly("large: memory needed for queues");
+        assertThat(ifAdded(chosen("new", 9, 1, 1), first, large)).containsExactly("large: memory needed for queues");
         assertThat(ifAdded(deleted("new", 9, 0, 0), first, large)).containsExactly("new: memory needed for queues");
         assertThat(ifAdded(chosen("new", 9, 5, 5), first, chosen("second", 2, 0, 0)))
                 .containsExactly("new: memory needed for queues");
+    }
+
+    @Test
+    void anEmptyTenantWithAChosenGracePeriodDisplacesOnlyEmptyTenants() {
+        Kept empty = chosen("new", 9, 0, 0);
+        assertThat(ifAdded(empty, small, large)).containsExactly("new: memory needed for queues");
+        assertThat(ifAdded(empty, small, deleted("old", 3, 0, 0))).containsExactly("old: memory needed for queues");
+    }
+
+    @Test
+    void chosenGracePeriodsAreBlamedOnlyIfTheTenantWouldFitWithoutThem() {
+        List<Kept> kept = List.of(chosen("tiny", 1, 1, 1));
+        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Room(9 * GB, GB, GB, true)))
+                .isFalse();
+        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Room(GB, GB, GB, false)))
+                .isFalse();
+        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Room(2 * GB, GB, GB, false)))
+                .isTrue();
     }
 }
