@@ -17,6 +17,11 @@ public enum RefusalCause {
     TOO_NEW(ShardCommand.TOO_NEW),
     /** The shard accepted only the first messages of a PUBLISH, and the gateway must send the rest again. */
     SEND_THE_REST("selectors took all steps of this command; send the rest"),
+    /** A batch repeats sequence numbers of a producer whose history was evicted. */
+    EVICTED_PRODUCER("the idle producer was evicted, and these records may be stored already: create a new producer,"
+            + " and send them again only if a duplicate does no harm"),
+    /** The response to a retransmission. The shard has recorded the code of the first rejection, but not its cause. */
+    REJECTED_BEFORE("rejected when it was first sent"),
     /** The heap account refused the command. Each {@link HeapUse} has its own text. */
     NO_HEAP(""),
     OTHER("");
@@ -27,7 +32,8 @@ public enum RefusalCause {
     private static final Map<String, String> ADVICE_BY_TEXT = new HashMap<>();
 
     static {
-        List.of(NO_QUEUE, TOO_NEW, SEND_THE_REST).forEach(cause -> BY_TEXT.put(cause.text, cause));
+        List.of(NO_QUEUE, TOO_NEW, SEND_THE_REST, EVICTED_PRODUCER, REJECTED_BEFORE)
+                .forEach(cause -> BY_TEXT.put(cause.text, cause));
         List.of(HeapUse.values()).forEach(use -> BY_TEXT.put(use.refusal(), NO_HEAP));
         List.of(HeapUse.values()).forEach(use -> ADVICE_BY_TEXT.put(use.refusal(), use.deletionAdvice()));
     }

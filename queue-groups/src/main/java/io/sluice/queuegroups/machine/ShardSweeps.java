@@ -6,6 +6,7 @@ import io.sluice.queuegroups.api.command.GatewaySilentCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.ShardContext;
+import io.sluice.queuegroups.machine.group.ExpirySettings;
 import io.sluice.queuegroups.machine.group.GroupMachine;
 import io.sluice.queuegroups.machine.group.Groups;
 import io.sluice.queuegroups.machine.group.QueueWalk;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each such command starts a <em>sweep</em> over the queues. The command runs the first step, and ticks run the
  * rest. So in a large shard, the command reaches most queues only after later commands. A sweep skips held, quarantined
- * and deleted groups and soft-deleted queues, and does not return to them.
+ * and deleted groups and soft-deleted queues, and does not return to them; see {@link ExpirySettings}.
  */
 final class ShardSweeps {
     /** The number of unsettled runs that count as one unit of work in a {@link QueueWalk}. */
@@ -171,10 +172,7 @@ final class ShardSweeps {
             if (named == null) {
                 return 0;
             }
-            commands.change(group, () -> {
-                group.queues().scheduler().touch(queue);
-                named.topicSubscriptions().defaultExpiry().applyToAll();
-            });
+            commands.change(group, () -> ExpirySettings.applyTo(group, queue));
             return named.topicSubscriptions().weightedCount();
         }
 

@@ -12,17 +12,25 @@ import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.ConsumerGroupEntries;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.DefineGroupCommand;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.EvictProducersCommand;
 import io.sluice.queuegroups.api.command.EvictProducersCommand.Kind;
+import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.Payload;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
+import io.sluice.queuegroups.api.command.SoftDeleteCommand;
+import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand;
+import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand.Step;
 import io.sluice.queuegroups.api.command.TransactCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import io.sluice.queuegroups.api.transaction.TransactionStep;
@@ -209,5 +217,75 @@ class EndedClientsTest {
     void anOlderFormatIsNotGivenTheOperatorsExpiry() {
         MachineLimits limits = MachineLimits.DEFAULT.with(new ClientExpiry(1, 2, 3, 4));
         assertThat(limits.inVersion(FormatFeature.CLIENT_EXPIRY.since() - 1)).isEqualTo(MachineLimits.DEFAULT);
+    }
+
+    @Test
+    void aConsumerGroupLosesItsLongerExpiryWhenTheSettingReturnsToTheDefault() {
+        expire(new ClientExpiry(7 * DAY_MS, 30 * DAY_MS, 0, 0));
+        claimAndLeave(ConsumerGroupEntries.clientId("g"), ConsumerGroupEntries.KEY_NAME, 7 * DAY_MS);
+        expire(ClientExpiry.DEFAULT);
+        assertThat(List.of(sessionCountAfter(7 * DAY_MS - 1), sessionCountAfter(1)))
+                .containsExactly(1, 0);
+    }
+
+    private void assertExpiresAlthoughSetBetween(Payload away, Payload back) {
+        h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "topic")));
+        subscribeAndLeave(new SubscriptionSpec("old", "", true));
+        claimAndLeave("old", "key", Long.MAX_VALUE);
+        h.apply(away.forGroup(TENANT, GROUP));
+        expire(new ClientExpiry(7 * DAY_MS, 7 * DAY_MS, DAY_MS, DAY_MS));
+        h.apply(back.forGroup(TENANT, GROUP));
+        assertThat(subscriptionsAfter(DAY_MS - 1)).containsExactly("old");
+        assertThat(subscriptionsAfter(1)).isEmpty();
+        assertThat(sessionCountAfter(0)).isZero();
+    }
+
+    @Test
+    void theSettingsReachAGroupThatWasHeld() {
+        assertExpiresAlthoughSetBetween(
+                new HoldGroupCommand(1, HoldGroupCommand.Step.HOLD),
+                new HoldGroupCommand(1, HoldGroupCommand.Step.LIFT));
+    }
+
+    @Test
+    void theSettingsReachAnUndeletedGroup() {
+        assertExpiresAlthoughSetBetween(
+                new SoftDeleteCommand(1_000, 0), new DefineGroupCommand(1_001, GroupForm.WORK, "acme", "g"));
+    }
+
+    @Test
+    void theSettingsReachAnUndeletedQueue() {
+        QueueOptions topic = QueueOptions.DEFAULT.with(Map.of("form", "topic"));
+        assertExpiresAlthoughSetBetween(
+                new SoftDeleteCommand(1_000, TOPIC), new DefineQueueCommand(1_001, TOPIC, 0, "q" + TOPIC, topic));
+    }
+
+    @Test
+    void theSettingsReachAnUndeletedSubscription() {
+        DurablePage.Durable old = new DurablePage.Durable("old", "", "", 0, false);
+        assertExpiresAlthoughSetBetween(
+                new SoftDeleteSubscriptionCommand(1_000, TOPIC, Step.DELETE, 1_000, old, Long.MAX_VALUE),
+                new SoftDeleteSubscriptionCommand(1_001, TOPIC, Step.UNDELETE, 1_000, old, Long.MAX_VALUE));
+    }
+
+    @Test
+    void theSettingsReachAnAdoptedGroup() {
+        TwoShards two = new TwoShards((shard, sent) -> {});
+        two.raise(FormatFeature.CLIENT_EXPIRY.since());
+        two.group(GROUP, 0);
+        ClaimCommand claim = new ClaimCommand("id", "key", ClaimMode.RESUME, 9 * DAY_MS, 0, 0, ByteBuffer.allocate(0));
+        two.apply(claim.from(TENANT, GROUP, ORIGIN, 1));
+        two.apply(new ChangeSessionStateCommand(1, 1, true, true, 9 * DAY_MS, Map.of(), 0)
+                .from(TENANT, GROUP, ORIGIN, 1));
+        Harness target = two.shards.get(1);
+        target.apply(MachineLimits.DEFAULT
+                .with(new ClientExpiry(DAY_MS, DAY_MS, DAY_MS, 0))
+                .forShard());
+        two.move(GROUP, () -> {});
+        target.tick(DAY_MS);
+        assertThat(Objects.requireNonNull(target.machine.mutableGroups().find(GROUP))
+                        .sessionStates()
+                        .size())
+                .isZero();
     }
 }

@@ -6,9 +6,11 @@ import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.gatewaykafka.topics.KafkaTopic;
 import io.sluice.gatewaykafka.topics.TopicAccess;
 import io.sluice.gatewaykafka.topics.TopicLookup;
+import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
+import io.sluice.queuegroups.api.RefusalCause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -304,6 +306,8 @@ final class ProduceLane {
             batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;
             // A shard may hear of a new topic later than this node.
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
+            // Only a new attempt reveals whether the cause was an eviction.
+            mayPass |= code == ErrorCode.FORBIDDEN && refusal.why == RefusalCause.REJECTED_BEFORE && clientRenumbers();
             batch.awaitsRecheck = owner.rechecks.isDue(batch, refusal);
             if (mayPass || batch.awaitsRecheck || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
@@ -326,7 +330,16 @@ final class ProduceLane {
             attemptEnded();
         }
 
+        /** Whether the client sends its later batches again under a new epoch, unless the error is fatal for it. */
+        private boolean clientRenumbers() {
+            return batch.isIdempotent() && batch.writer() == null;
+        }
+
         private BatchRefusal explained(Refusal refusal) {
+            if (refusal.why == RefusalCause.EVICTED_PRODUCER && clientRenumbers()) {
+                // The later batches may be stored too, and a new epoch would store them twice.
+                return new BatchRefusal(KafkaError.PRODUCER_FENCED, refusal.reason);
+            }
             return OversizedRecords.explain(owner.client, batch, BatchRefusal.of(refusal));
         }
     }

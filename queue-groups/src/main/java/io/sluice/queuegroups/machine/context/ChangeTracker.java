@@ -18,6 +18,16 @@ public final class ChangeTracker {
     private final LongLinkedOpenHashSet watched = new LongLinkedOpenHashSet(0);
     private LongConsumer watcher = queueId -> {};
     private long oldestChangeMs;
+    private long evictedCount;
+
+    /** Returns how many items the commands EVICT_PRODUCERS have evicted in this replica. */
+    public long evictedCount() {
+        return evictedCount;
+    }
+
+    public void addEvicted(int count) {
+        evictedCount += count;
+    }
 
     /**
      * Returns the machine time of the first change since the tracker was last empty, or {@code otherwise} if it is

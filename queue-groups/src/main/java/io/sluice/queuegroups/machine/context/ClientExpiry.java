@@ -24,6 +24,12 @@ public record ClientExpiry(long transactionalIdMs, long consumerGroupMs, long se
                 : limited(isConsumerGroup, requestedMs);
     }
 
+    /** Returns the expiry of existing session state, which earlier settings may have granted. */
+    public long regranted(boolean isConsumerGroup, long expiryMs) {
+        long grantedMs = granted(isConsumerGroup, expiryMs);
+        return isConsumerGroup ? Math.min(grantedMs, consumerGroupMs) : grantedMs;
+    }
+
     private long limited(boolean isConsumerGroup, long expiryMs) {
         if (isConsumerGroup) {
             return consumerGroupMs == REQUESTED_FOR_OFFSETS_MS ? expiryMs : Math.min(expiryMs, consumerGroupMs);

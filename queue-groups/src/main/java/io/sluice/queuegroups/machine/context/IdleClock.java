@@ -100,7 +100,7 @@ public final class IdleClock {
         return suspended && shard.has(FormatFeature.OUTAGE_GRACE);
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stoppedAtMs != RUNNING;
     }
 

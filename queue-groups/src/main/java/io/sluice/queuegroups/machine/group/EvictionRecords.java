@@ -38,6 +38,7 @@ final class EvictionRecords implements IdleProducers {
 
     private final GroupContext context;
     private final LongSupplier expiryMs;
+    private final Runnable markChanged;
     private final List<Block> blocks = new ArrayList<>();
 
     /** These two count since they were last taken, and are not replicated state. */
@@ -88,14 +89,16 @@ final class EvictionRecords implements IdleProducers {
     }
 
     /** @param expiryMs how long after its last use a producer expires */
-    EvictionRecords(GroupContext context, LongSupplier expiryMs) {
+    EvictionRecords(GroupContext context, LongSupplier expiryMs, Runnable markChanged) {
         this.context = context;
         this.expiryMs = expiryMs;
+        this.markChanged = markChanged;
     }
 
     /** Counts an eviction, and records it if the format version allows that. */
     void add(byte[] identity, long position, long usedMs) {
         evictedCount++;
+        markChanged.run();
         if (!context.shard().has(FormatFeature.EVICTED_PRODUCERS)) {
             forgottenCount++;
             return;

@@ -52,6 +52,7 @@ public final class GroupEvictions {
                 && idle.evictLongestIdle()) {
             count++;
         }
+        group.context().shard().changes().addEvicted(count);
     }
 
     /** Returns the heap of the records. */

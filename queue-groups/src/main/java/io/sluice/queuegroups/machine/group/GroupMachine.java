@@ -90,7 +90,7 @@ public final class GroupMachine {
         this.controlIndex = controlIndex;
         this.name = name;
         this.queues = new Queues(context, !context.isSibling());
-        this.producers = new Producers(context, this::isStopped);
+        this.producers = new Producers(context, this::isStopped, this::markChanged);
         this.forwarded = new ForwardedPublishes(context, queues, producers);
         this.consumers = new Consumers(context, queues);
         this.linkCursors = new LinkCursors(context, queues);
@@ -278,7 +278,7 @@ public final class GroupMachine {
     public void redefine(long newControlIndex, GroupForm newForm, String newName) {
         if (isSoftDeleted() && newControlIndex > controlIndex && !isStopped()) {
             handlers.carryOver().undeleteGroup();
-            startIdleClock();
+            enterService();
         }
         if (newControlIndex >= controlIndex) {
             controlIndex = newControlIndex;
@@ -426,8 +426,14 @@ public final class GroupMachine {
         }
     }
 
+    /** Starts the idle clock after a hold, an adoption or an undeletion, and applies the settings that it missed. */
+    public void enterService() {
+        startIdleClock();
+        ExpirySettings.applyTo(this);
+    }
+
     /** Lets a stopped idle clock run on from where it stopped, unless the group is soft-deleted or suspended. */
-    public void startIdleClock() {
+    private void startIdleClock() {
         if (!isSoftDeleted() && context.idleClock().start()) {
             dueMs = Math.min(dueMs, nextDueMs());
         }
@@ -462,7 +468,7 @@ public final class GroupMachine {
      */
     public void resume() {
         setHeld(false);
-        startIdleClock();
+        enterService();
         producers.requestRetry();
         consumers.requestRetry();
         dispatchAndSchedule();

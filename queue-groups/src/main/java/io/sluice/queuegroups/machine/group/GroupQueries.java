@@ -105,6 +105,11 @@ public final class GroupQueries {
                 .toList();
     }
 
+    /** Returns a number that changes whenever an EVICT_PRODUCERS evicts something. */
+    public long evictedCount() {
+        return shardContext.changes().evictedCount();
+    }
+
     /** Returns one page of a survey (see {@link QueueSurveyor}), which is empty if the group does not exist. */
     public QueueSurvey survey(QueueSurvey.Query query, long nowMs) {
         return QueueSurveyor.survey(groups.find(query.groupId()), query, nowMs);

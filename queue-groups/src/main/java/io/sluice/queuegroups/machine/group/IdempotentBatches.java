@@ -145,10 +145,7 @@ final class IdempotentBatches {
         ProducerBatchHistory history = sequences.find(queueId, stamp);
         if (history == null && sequences.precedesEviction(queueId, stamp)) {
             // After an error about the order, clients would send the batch again under a new epoch by themselves.
-            return new Refused(
-                    ErrorCode.FORBIDDEN,
-                    "the idle producer was evicted, and sequence " + stamp.sequence() + " of epoch " + stamp.epoch()
-                            + " may be stored already: send these records again only if a duplicate does no harm");
+            return new Refused(ErrorCode.FORBIDDEN, RefusalCause.EVICTED_PRODUCER.text());
         }
         if (history != null && stamp.epoch() < history.epoch) {
             return new Refused(

@@ -81,10 +81,10 @@ final class ProducerSequences implements IdleProducers {
      *
      * @param isStopped whether the group is held or quarantined, so that no history may be evicted
      */
-    ProducerSequences(GroupContext context, BooleanSupplier isStopped) {
+    ProducerSequences(GroupContext context, BooleanSupplier isStopped, Runnable markChanged) {
         this.context = context;
         this.isStopped = isStopped;
-        this.evicted = new EvictionRecords(context, this::expiryMs);
+        this.evicted = new EvictionRecords(context, this::expiryMs, markChanged);
     }
 
     @Nullable

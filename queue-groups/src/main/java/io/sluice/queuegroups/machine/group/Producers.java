@@ -61,12 +61,13 @@ final class Producers implements IdleProducers {
      * Creates an instance without producers.
      *
      * @param isStopped whether the group is held or quarantined, so that no producer may be evicted
+     * @param markChanged reports the group as changed, since a command for another group can evict from it
      */
-    Producers(GroupContext context, BooleanSupplier isStopped) {
+    Producers(GroupContext context, BooleanSupplier isStopped, Runnable markChanged) {
         this.context = context;
         this.isStopped = isStopped;
-        this.sequences = new ProducerSequences(context, isStopped);
-        this.evicted = new EvictionRecords(context, () -> context.limits().producerExpiryMs());
+        this.sequences = new ProducerSequences(context, isStopped, markChanged);
+        this.evicted = new EvictionRecords(context, () -> context.limits().producerExpiryMs(), markChanged);
     }
 
     /** Returns the producer of which the client is the owner or the fenced previous owner, or null if there is none. */

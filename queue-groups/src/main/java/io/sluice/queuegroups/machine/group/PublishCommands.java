@@ -4,6 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.Stamp;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.RefusalCause;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.LinkStep;
@@ -266,7 +267,7 @@ final class PublishCommands {
             long from = Math.max(next, range.first());
             long to = Math.min(last, range.last());
             confirmAgain(client, producer, next, from - 1, 0);
-            sendRejection(client, from, to, range.code(), "rejected when it was first sent");
+            sendRejection(client, from, to, range.code(), RefusalCause.REJECTED_BEFORE.text());
             next = to + 1;
         }
         confirmAgain(client, producer, next, last, firstOffset);

@@ -138,6 +138,7 @@ record QueueCarryOver(
             return;
         } else if (command.step() == SoftDeleteSubscriptionCommand.Step.UNDELETE) {
             topic.softDeleted().undelete(command.deletionId(), command.durable());
+            ExpirySettings.applyTo(context, queues, queue);
         } else if (topic.softDeleted().existsWithIdBelow(name, command.belowId())) {
             String why = "subscription " + name + " was deleted";
             topic.softDeleted()
@@ -227,6 +228,7 @@ record QueueCarryOver(
         if (named != null) {
             named.topicSubscriptions().restartExpiries();
         }
+        ExpirySettings.applyTo(context, queues, queue);
         return routing;
     }
 

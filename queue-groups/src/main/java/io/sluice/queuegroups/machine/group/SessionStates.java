@@ -268,7 +268,7 @@ public final class SessionStates {
     /** Applies changed limits to the expiry of each session state. The time that it has been idle already counts. */
     public void applyExpiryLimits() {
         for (SessionState each : sessionStates.readOnly()) {
-            long grantedMs = grantedExpiryMs(each, each.expiryMs);
+            long grantedMs = context.limits().expiry().regranted(each.isConsumerGroup(), each.expiryMs);
             if (grantedMs != each.expiryMs) {
                 sessionStates.beforeChange(each.id);
                 each.expiryMs = grantedMs;

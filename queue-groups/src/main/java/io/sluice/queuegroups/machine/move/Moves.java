@@ -441,7 +441,7 @@ public final class Moves implements MoveQueries {
         ends.put(groupId, new End(moveId, Stage.ADOPTED));
         movedAway.remove(groupId);
         groups.add(group);
-        group.startIdleClock();
+        group.enterService();
         group.dispatchAndSchedule();
         groups.changed(group);
         return null;

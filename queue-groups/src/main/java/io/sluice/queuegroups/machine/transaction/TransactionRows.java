@@ -152,10 +152,14 @@ final class TransactionRows implements IdleProducers {
         usedOften.set(row.id, row.number > 1 ? usedMs : DueTimes.NEVER);
     }
 
-    /** Offers only the rows of {@link #usedOnce}. The others are likely to belong to producers that still run. */
+    /**
+     * Offers only the rows of {@link #usedOnce}. The others are likely to belong to producers that still run. It offers
+     * none while the idle clock is stopped, because their uses then have no fixed machine time.
+     */
     @Override
     public LongStream useTimesMs() {
         return LongStream.of(usedOnce.dueBy(clock.nowMs(), MAX_OFFERED_COUNT).toLongArray())
+                .limit(idleCount())
                 .map(id -> clock.machineMs(usedOnce.dueMs(id)));
     }
 
@@ -166,17 +170,17 @@ final class TransactionRows implements IdleProducers {
 
     @Override
     public int idleCount() {
-        return usedOnce.size();
+        return clock.isStopped() ? 0 : usedOnce.size();
     }
 
     @Override
     public long oldestUseMs() {
-        return clock.machineMs(usedOnce.nextMs());
+        return idleCount() == 0 ? DueTimes.NEVER : clock.machineMs(usedOnce.nextMs());
     }
 
     @Override
     public boolean evictLongestIdle() {
-        return evictFirst(usedOnce, 0);
+        return idleCount() > 0 && evictFirst(usedOnce, 0);
     }
 
     private boolean evictFirst(DueTimes uses, long idleMs) {

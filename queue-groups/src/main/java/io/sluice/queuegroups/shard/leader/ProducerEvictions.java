@@ -22,7 +22,8 @@ import java.util.PriorityQueue;
  * cannot do so, since the account differs between replicas.
  *
  * <p><em>Invariants:</em> each command evicts something from the state that it was chosen from, so nothing is logged
- * once nothing is left to evict. Safe for any thread.
+ * once nothing is left to evict. If a round evicts nothing all the same, a pause follows, which doubles with each such
+ * round. Safe for any thread, provided that rounds do not overlap.
  */
 final class ProducerEvictions {
     /** A client that has been away for less than this may be reconnecting. */
@@ -40,6 +41,10 @@ final class ProducerEvictions {
     /** A shard waits while another one has a producer that is idle for longer by this part of its idle time. */
     private static final int AGE_TOLERANCE_PART = 8;
 
+    private static final long FIRST_PAUSE_MS = 1_000;
+    private static final long MAX_PAUSE_MS = 3_600_000;
+    private static final long NO_ROUND = -1;
+
     private static final List<Kind> PRODUCERS =
             List.of(Kind.NAMED_PRODUCERS, Kind.BATCH_HISTORIES, Kind.TRANSACTIONAL_IDS);
     private static final List<Kind> RECORDS = List.of(Kind.PRODUCER_RECORDS, Kind.HISTORY_RECORDS);
@@ -47,6 +52,12 @@ final class ProducerEvictions {
     private final HeapAccount account;
     private final EvictableState node;
     private boolean closed;
+
+    /** The machine's count of evictions when the last round was chosen, until that round's result is known. */
+    private long countBeforeRound = NO_ROUND;
+
+    private long pauseMs;
+    private long pausedUntilMs = Long.MIN_VALUE;
 
     /** One kind of state of one group, and how much of it was chosen. */
     private static final class Candidate {
@@ -115,7 +126,35 @@ final class ProducerEvictions {
         if (!FormatFeature.EVICTED_PRODUCERS.isIn(machine.machineVersion())) {
             return List.of();
         }
-        List<GroupEvictions> groups = machine.groups().evictable();
+        long evictedCount = machine.groups().evictedCount();
+        if (pauses(evictedCount, nowMs)) {
+            withdraw();
+            return List.of();
+        }
+        List<ShardCommand> round = choose(machine.groups().evictable(), nowMs);
+        if (!round.isEmpty()) {
+            beginRound(evictedCount);
+        }
+        return round;
+    }
+
+    private synchronized void beginRound(long evictedCount) {
+        countBeforeRound = evictedCount;
+    }
+
+    /** Checks the result of the last round, and returns whether the next one must wait. */
+    private synchronized boolean pauses(long evictedCount, long nowMs) {
+        if (countBeforeRound == evictedCount) {
+            pauseMs = Math.min(MAX_PAUSE_MS, Math.max(FIRST_PAUSE_MS, 2 * pauseMs));
+            pausedUntilMs = nowMs + pauseMs;
+        } else if (countBeforeRound != NO_ROUND) {
+            pauseMs = 0;
+        }
+        countBeforeRound = NO_ROUND;
+        return nowMs < pausedUntilMs;
+    }
+
+    private List<ShardCommand> choose(List<GroupEvictions> groups, long nowMs) {
         List<Candidate> producers = candidates(groups, PRODUCERS);
         List<Candidate> records = candidates(groups, RECORDS);
         Summary all = report(summary(producers, records, nowMs));

@@ -74,7 +74,6 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     private boolean counting;
     private long grantedAtCount = -1;
     private int uncheckedSteps;
-    private long evictedAtCount = -1;
     private boolean limitsProposed;
     private long leadingSinceNs = System.nanoTime();
 
@@ -274,11 +273,9 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         evictions.poll();
     }
 
-    /** Lets the next round follow at once, unless nothing was applied since the last one. */
+    /** Lets the next round follow at once. {@link ProducerEvictions} pauses if this one evicts nothing. */
     private List<ShardCommand> continueEvicting(List<ShardCommand> due) {
-        long changeCount = machine.changeCount();
-        if (!due.isEmpty() && changeCount != evictedAtCount) {
-            evictedAtCount = changeCount;
+        if (!due.isEmpty()) {
             evictions.request();
         }
         return due;

@@ -19,6 +19,10 @@ import io.sluice.queuegroups.api.command.HoldGroupCommand;
 import io.sluice.queuegroups.api.command.OpenProducerCommand;
 import io.sluice.queuegroups.api.command.SkipSequencesCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteCommand;
+import io.sluice.queuegroups.api.command.SuspendGroupCommand;
+import io.sluice.queuegroups.api.command.TransactCommand;
+import io.sluice.queuegroups.api.transaction.TransactionStep;
+import io.sluice.queuegroups.machine.context.MachineLimits;
 import io.sluice.queuegroups.machine.group.GroupEvictions;
 import io.sluice.queuegroups.shard.stats.EvictableState;
 import java.util.List;
@@ -138,5 +142,42 @@ class ProducerEvictionsTest {
         assertThat(group(OTHER_GROUP).recordBytes()).isEqualTo(neighbourBytes);
         assertThat(account.heldBytes(HeapAccount.EVICTED))
                 .isBetween(account.capacityBytes() / 20, account.capacityBytes() / 16);
+    }
+
+    @Test
+    void logsNothingForTheTransactionalIdsOfASuspendedGroup() {
+        TransactionStep init = TransactionStep.init("id", TransactionStep.Writer.NONE, 1, 60_000);
+        shard.log(new TransactCommand(init).from(TENANT, GROUP, ORIGIN, 1));
+        shard.nowMs += 2L * TransactionStep.MAX_TIMEOUT_MS;
+        shard.log(new SuspendGroupCommand(true, false).forGroup(TENANT, GROUP));
+        account.charge(TENANT, HeapUse.BACKLOG, 2 * account.uncrowdedBytes());
+        assertThat(evictAfter(1)).isZero();
+        shard.log(new SuspendGroupCommand(false, false).forGroup(TENANT, GROUP));
+        assertThat(evictAfter(1)).isEqualTo(1);
+    }
+
+    @Test
+    void pausesEverLongerWhileRoundsEvictNothing() {
+        endProducers(GROUP, 100);
+        account.excessElsewhere(1 << 20);
+        int roundCount = 0;
+        for (int second = 0; second < 1_000; second++) {
+            shard.nowMs += 1_000;
+            roundCount += due().isEmpty() ? 0 : 1;
+        }
+        assertThat(roundCount).isBetween(2, 10);
+        assertThat(evictAfter(3_600_000)).isPositive();
+    }
+
+    @Test
+    void anEvictionForAnotherGroupOfTheTenantIsChargedAtOnce() {
+        long thirdGroup = OTHER_GROUP + 1;
+        shard.log(new DefineGroupCommand(2, GroupForm.WORK, "next", "h").forGroup(NEIGHBOUR, thirdGroup));
+        shard.log(new MachineLimits(9, 86_400_000, 9, 9, 9, 9, 1, 9, 9, 9).forShard());
+        endProducers(OTHER_GROUP, 1);
+        endProducers(thirdGroup, 1);
+        assertThat(account.heldBytes(HeapAccount.EVICTED))
+                .isPositive()
+                .isEqualTo(group(OTHER_GROUP).recordBytes());
     }
 }
