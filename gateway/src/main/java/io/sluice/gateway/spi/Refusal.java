@@ -62,6 +62,16 @@ public final class Refusal extends RuntimeException {
         return why == RefusalCause.NO_HEAP;
     }
 
+    /** Whether a batch may be stored already, and its producer's history was evicted since. */
+    public boolean isOfEvictedProducer() {
+        return why == RefusalCause.EVICTED_PRODUCER;
+    }
+
+    /** Whether the shard has repeated an earlier rejection, of which it knows only the code. */
+    public boolean lacksCause() {
+        return why == RefusalCause.REJECTED_BEFORE;
+    }
+
     public static boolean is(Throwable cause, ErrorCode code) {
         return cause instanceof Refusal refusal && refusal.code == code;
     }

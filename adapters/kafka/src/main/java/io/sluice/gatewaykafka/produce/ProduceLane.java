@@ -10,7 +10,6 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.Stamp;
-import io.sluice.queuegroups.api.RefusalCause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -307,7 +306,7 @@ final class ProduceLane {
             // A shard may hear of a new topic later than this node.
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
             // Only a new attempt reveals whether the cause was an eviction.
-            mayPass |= code == ErrorCode.FORBIDDEN && refusal.why == RefusalCause.REJECTED_BEFORE && clientRenumbers();
+            mayPass |= code == ErrorCode.FORBIDDEN && refusal.lacksCause() && clientRenumbers();
             batch.awaitsRecheck = owner.rechecks.isDue(batch, refusal);
             if (mayPass || batch.awaitsRecheck || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
@@ -336,7 +335,7 @@ final class ProduceLane {
         }
 
         private BatchRefusal explained(Refusal refusal) {
-            if (refusal.why == RefusalCause.EVICTED_PRODUCER && clientRenumbers()) {
+            if (refusal.isOfEvictedProducer() && clientRenumbers()) {
                 // The later batches may be stored too, and a new epoch would store them twice.
                 return new BatchRefusal(KafkaError.PRODUCER_FENCED, refusal.reason);
             }

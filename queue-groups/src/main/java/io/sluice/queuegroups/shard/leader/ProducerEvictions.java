@@ -121,13 +121,14 @@ final class ProducerEvictions {
      * Returns the commands of one round.
      *
      * @param nowMs by the log's clock, since the machine's time stands still while nothing is logged
+     * @param steadyMs by a clock that never jumps, for the pauses
      */
-    List<ShardCommand> due(ShardMachine machine, long nowMs) {
+    List<ShardCommand> due(ShardMachine machine, long nowMs, long steadyMs) {
         if (!FormatFeature.EVICTED_PRODUCERS.isIn(machine.machineVersion())) {
             return List.of();
         }
         long evictedCount = machine.groups().evictedCount();
-        if (pauses(evictedCount, nowMs)) {
+        if (pauses(evictedCount, steadyMs)) {
             withdraw();
             return List.of();
         }
@@ -143,15 +144,15 @@ final class ProducerEvictions {
     }
 
     /** Checks the result of the last round, and returns whether the next one must wait. */
-    private synchronized boolean pauses(long evictedCount, long nowMs) {
+    private synchronized boolean pauses(long evictedCount, long steadyMs) {
         if (countBeforeRound == evictedCount) {
             pauseMs = Math.min(MAX_PAUSE_MS, Math.max(FIRST_PAUSE_MS, 2 * pauseMs));
-            pausedUntilMs = nowMs + pauseMs;
+            pausedUntilMs = steadyMs + pauseMs;
         } else if (countBeforeRound != NO_ROUND) {
             pauseMs = 0;
         }
         countBeforeRound = NO_ROUND;
-        return nowMs < pausedUntilMs;
+        return steadyMs < pausedUntilMs;
     }
 
     private List<ShardCommand> choose(List<GroupEvictions> groups, long nowMs) {

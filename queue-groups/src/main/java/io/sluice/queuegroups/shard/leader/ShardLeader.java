@@ -129,7 +129,7 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
                 "evictions of producers",
                 this,
                 parts.steadyMs(),
-                () -> recovery.look().compose(counted -> ask(state -> evictable.due(state, clock.getAsLong()))),
+                () -> dueEvictions(parts.steadyMs().getAsLong()),
                 this::continueEvicting);
         this.absentSessions = new Reconciliation<>(
                 "limits of absent sessions", this, parts.steadyMs(), this::dueSessionLimits, this::repeatIfAny);
@@ -271,6 +271,10 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
             evictions.markDue();
         }
         evictions.poll();
+    }
+
+    private Future<List<ShardCommand>> dueEvictions(long steadyMs) {
+        return recovery.look().compose(counted -> ask(state -> evictable.due(state, clockMs.getAsLong(), steadyMs)));
     }
 
     /** Lets the next round follow at once. {@link ProducerEvictions} pauses if this one evicts nothing. */

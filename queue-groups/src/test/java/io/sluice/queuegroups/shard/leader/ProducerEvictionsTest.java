@@ -71,7 +71,7 @@ class ProducerEvictionsTest {
     }
 
     private List<ShardCommand> due() {
-        return evictions.due(shard.machine, shard.nowMs);
+        return evictions.due(shard.machine, shard.nowMs, shard.nowMs);
     }
 
     private GroupEvictions group(long groupId) {
