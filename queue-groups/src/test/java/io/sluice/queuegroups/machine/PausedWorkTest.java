@@ -5,11 +5,19 @@ import static io.sluice.queuegroups.machine.Harness.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.protocol.FormatVersion;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
+import io.sluice.protocol.SubscriptionSpec;
+import io.sluice.queuegroups.api.Effect;
+import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.api.QueueId;
+import io.sluice.queuegroups.api.command.DefineQueueCommand;
+import io.sluice.queuegroups.api.command.ForwardedCommand;
 import io.sluice.queuegroups.api.command.PauseWorkCommand;
 import io.sluice.queuegroups.api.command.RaiseVersionCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
+import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that would load a consolidated backlog into the heap stands still while the leader has paused it. */
 class PausedWorkTest {
@@ -113,6 +122,110 @@ class PausedWorkTest {
         tickWhileDue();
         assertThat(h.stats(QUEUE).ready()).isEqualTo(1);
         assertThat(h.stats(OTHER).ready()).isEqualTo(COUNT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConsumerExpiresAPausedBacklogOnlyAsFastAsTheOutboxDrains(boolean resumes) {
+        consolidate();
+        h.tick(100_000);
+        pause(true);
+        define(Map.of("ttlMs", 50_000L, "deadLetterExchange", "dead"));
+        h.apply(Harness.publish(3, h.openProducer(3), 1, false, QUEUE, Harness.plain(COUNT + 1, 1)));
+        OutboxId outbox = Harness.only(h.apply(h.subscribe(2, QUEUE, 10)), Effect.OutboxOpened.class)
+                .get(0)
+                .id();
+        tickWhileDue();
+        h.restart();
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(COUNT + 1 - 1_000);
+        assertThat(h.machine.nextDueMs()).isGreaterThan(h.nowMs + 1_000);
+
+        if (resumes) {
+            pause(false);
+        }
+        for (int round = 0; round < 3 && !resumes; round++) {
+            OutboxHead head = h.machine.outboxes().head(outbox, 1);
+            h.apply(new ForwardedCommand(outbox.toQueueId(), head.firstPosition() + 1_000).forGroup(TENANT, GROUP));
+            tickWhileDue();
+        }
+        tickWhileDue();
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(1);
+    }
+
+    @Test
+    void aConsumerWithASelectorDoesNotExpireAPausedBacklog() {
+        consolidate();
+        h.tick(100_000);
+        pause(true);
+        define(Map.of("ttlMs", 50_000L, "deadLetterExchange", "dead"));
+        h.apply(Harness.publish(3, h.openProducer(3), 1, false, QUEUE, Harness.plain(COUNT + 1, 1)));
+        Clients clients = new Clients(h);
+        h.apply(h.subscribe(2, QUEUE, 10, SubscriptionSpec.NONE.withWhere("id IS NULL")));
+        TestSelectorScanner.settle(clients);
+        tickWhileDue();
+        assertThat(h.stats(QUEUE).ready()).isGreaterThan(COUNT - 1_000);
+
+        pause(false);
+        tickWhileDue();
+        TestSelectorScanner.settle(clients);
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(1);
+    }
+
+    @Test
+    void aResumedRedriveKeepsItsRate() {
+        consolidate();
+        h.apply(new RedriveCommand(QUEUE, OTHER, COUNT, 10).forGroup(TENANT, GROUP));
+        pause(true);
+        h.tick(600_000);
+        pause(false);
+        h.tick(1);
+        h.tick(1_000);
+        assertThat(h.stats(OTHER).ready()).isBetween(10L, 12L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPublishLeavesTheExcessToTicksWhenTheDeadLetterQueueHasRoomAgain(boolean atomic) {
+        consolidate();
+        h.queueAsLeader(OTHER, QueueOptions.DEFAULT.with(Map.of("maxMessages", 10L)), 0);
+        begin(BackgroundWork.Kind.SHRINKING);
+        h.apply(Harness.publish(3, h.openProducer(3), 1, atomic, QUEUE, Harness.plain(COUNT + 1, 1)));
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(COUNT - 10);
+
+        h.queueAsLeader(OTHER, QueueOptions.DEFAULT, 0);
+        h.apply(Harness.publish(4, h.openProducer(4), 1, atomic, QUEUE, Harness.plain(COUNT + 2, 1)));
+        assertThat(h.stats(OTHER).ready()).isEqualTo(10);
+        assertThat(growingWork()).isEqualTo(BackgroundWork.Kind.SHRINKING);
+        tickWhileDue();
+        assertThat(h.stats(OTHER).ready()).isEqualTo(COUNT);
+    }
+
+    @Test
+    void aPublishDoesNotExpireAConsolidatedExcessAtOnce() {
+        consolidate();
+        h.tick(10);
+        pause(true);
+        define(Map.of("ttlMs", 1L, "deadLetterExchange", "dead", "maxMessages", 1L));
+        h.apply(Harness.publish(3, h.openProducer(3), 1, false, QUEUE, Harness.plain(COUNT + 1, 1)));
+        assertThat(h.stats(QUEUE).ready()).isEqualTo(COUNT);
+    }
+
+    @Test
+    void theDefaultDeadLetterQueueIsConsolidatedOnlyOnceItIsDefined() {
+        String name = QueueOption.DEFAULT_DEAD_LETTER_QUEUE;
+        QueueOptions options = QueueOptions.DEFAULT.with(Map.of("maxDeliveries", 1L, "poison", "dead-letter"));
+        h.queueAsLeader(QUEUE, options, 0);
+        Clients clients = new Clients(h);
+        clients.subscribe(QUEUE, 1).fail(1);
+        long temporaryId = LocalQueueIds.of(GROUP, name);
+        h.apply(new RedriveCommand(QUEUE, temporaryId, COUNT, 0).forGroup(TENANT, GROUP));
+        tickWhileDue();
+        assertThat(h.stats(temporaryId).ready()).isGreaterThan(COUNT - 10);
+        assertThat(TestConsolidator.of(h).run(512)).isZero();
+
+        h.apply(new DefineQueueCommand(h.nextControlIndex(), 13, 0, name, QueueOptions.DEFAULT)
+                .forGroup(TENANT, GROUP));
+        consolidate();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,9 @@ public final class QueueTotals {
     private @Nullable LongConsumer onLeft;
     /** Passes a run to the queue's dead-letter exchange; null unless a work queue has set it. */
     private @Nullable BiConsumer<Run, DeadLetterReason> onDeadLetter;
+
+    /** Null unless these are the totals of a work queue. */
+    private @Nullable BooleanSupplier holdsExpired;
 
     private String subscription = "";
     /**
@@ -97,6 +101,7 @@ public final class QueueTotals {
         copyCounters(new QueueTotals(context, definition));
         storage = shared;
         topicTotals = topic;
+        holdsExpired = null;
     }
 
     /** Reverses {@link #joinTopic}: turns the totals of a subscription into those of a work queue. */
@@ -139,6 +144,15 @@ public final class QueueTotals {
 
     public boolean expired(Run run, long nowMs) {
         return deliveryTtl().expired(run, nowMs);
+    }
+
+    public void holdExpiredWhile(BooleanSupplier condition) {
+        holdsExpired = condition;
+    }
+
+    /** Returns whether a dispatch must not take expired messages from the source, because their expiry is paused. */
+    public boolean holdsExpired() {
+        return holdsExpired != null && holdsExpired.getAsBoolean();
     }
 
     /**

@@ -147,6 +147,7 @@ final class CommandHandlers {
      * {@link ForwardedPublishes}) only if the target refused any message.
      */
     private void applyForwarded(ForwardedCommand command) {
+        queues.deadLetters().touchPausedSource(command.queueId());
         if (command.verdict() == null) {
             queues.outboxes().applyForwarded(command, releases);
         } else {

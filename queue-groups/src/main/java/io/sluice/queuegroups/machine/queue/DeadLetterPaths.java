@@ -3,6 +3,7 @@ package io.sluice.queuegroups.machine.queue;
 import io.sluice.protocol.DeadLetter;
 import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.api.OutboxId;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
@@ -42,6 +43,35 @@ public final class DeadLetterPaths implements DeadLetters {
         return backlog == null || queues.inboxes().refusesMovedMessages(queueId)
                 ? 0
                 : backlog.limits().acceptableCount(run);
+    }
+
+    @Override
+    public boolean canTake(long queueId, long messages, long bytes) {
+        Queue queue = queues.find(queueId);
+        WorkBacklog backlog = queue == null ? null : queue.backlog();
+        if (queue == null || backlog == null || queues.inboxes().refusesMovedMessages(queueId)) {
+            return false;
+        }
+        return queue.definition().overflow() == OverflowPolicy.DROP_OLDEST
+                || backlog.limits().canTake(messages, bytes);
+    }
+
+    @Override
+    public long exchangeOutboxCount(QueueDefinition from) {
+        return queues.outboxes().deadLetterCount(from);
+    }
+
+    /**
+     * Touches the queue whose dead letters are in this outbox, if its work is paused. Its consumers may be waiting for
+     * the outbox to drain. Call it before the outbox releases messages.
+     */
+    public void touchPausedSource(long toQueueId) {
+        Run first = OutboxId.isForExchange(toQueueId) ? queues.outboxes().first(toQueueId) : null;
+        DeadLetterOrigin origin = first == null ? null : first.origin();
+        WorkBacklog source = origin == null ? null : queues.backlog(origin.queueId());
+        if (origin != null && source != null && source.backgroundWork().isPaused()) {
+            queues.scheduler().touch(origin.queueId());
+        }
     }
 
     /** Sets the function that finds or creates the group's default dead-letter queue, and returns that queue's id. */

@@ -8,7 +8,6 @@ import io.sluice.queuegroups.machine.queue.messages.NewRun;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageList;
 import io.sluice.queuegroups.machine.queue.topic.TopicMessageLists;
 import io.sluice.queuegroups.machine.queue.work.WorkBacklog;
-import io.sluice.queuegroups.machine.queue.work.WorkQueueLimits;
 import io.sluice.queuegroups.machine.store.StateTable;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -24,10 +23,7 @@ sealed interface QueueRoom {
         }
         return queue instanceof TopicQueue topic
                 ? new OfTopic(topic.lists())
-                : new OfWork(
-                        queue.definition(),
-                        Objects.requireNonNull(queue.backlog()).limits(),
-                        queues);
+                : new OfWork(queue.definition(), Objects.requireNonNull(queue.backlog()), queues);
     }
 
     /** Returns what a message needs that the queue has just refused. */
@@ -48,7 +44,7 @@ sealed interface QueueRoom {
     }
 
     /** All messages of a work queue compete for its room. */
-    record OfWork(QueueDefinition definition, WorkQueueLimits limits, Queues queues) implements QueueRoom {
+    record OfWork(QueueDefinition definition, WorkBacklog backlog, Queues queues) implements QueueRoom {
         @Override
         public RoomNeed needOf(NewRun single, ByteBuffer entry) {
             return new RoomNeed(1, neededBytes(single), List.of());
@@ -56,12 +52,13 @@ sealed interface QueueRoom {
 
         @Override
         public boolean satisfies(RoomNeed need) {
-            return limits.canTake(1, need.bytes())
+            return backlog.limits().canTake(1, need.bytes())
+                    || backlog.backgroundWork().canResumeShrinking()
                     || definition.overflow() == OverflowPolicy.DEAD_LETTER && canDeadLetterFor(need);
         }
 
         private boolean canDeadLetterFor(RoomNeed need) {
-            MessageLoad excess = limits.excess(new MessageLoad(1, need.bytes()));
+            MessageLoad excess = backlog.limits().excess(new MessageLoad(1, need.bytes()));
             if (excess == null || !definition.hasDeadLetterQueue()) {
                 return excess != null;
             }

@@ -2,6 +2,8 @@ package io.sluice.queuegroups.machine.queue;
 
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.FormatFeature;
+import io.sluice.protocol.LocalQueueIds;
+import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DropReason;
 import io.sluice.queuegroups.api.Peek;
@@ -48,6 +50,7 @@ import it.unimi.dsi.fastutil.longs.LongSortedSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -122,9 +125,9 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         this.changeHandle = new ChangeTracker.TrackedItem(context, definition().queueId());
         this.available = new AvailableMessages(undelivered, subscription);
         this.limits = new WorkQueueLimits(totals, available, subscription);
-        this.intake = new WorkQueueIntake(context, totals, undelivered, subscription, limits);
         this.redrive = new Redrive(context, totals, available, deadLetters);
-        this.background = new BackgroundWork(context, totals, undelivered, subscription, limits, redrive);
+        this.background = new BackgroundWork(context, totals, undelivered, subscription, limits, redrive, deadLetters);
+        this.intake = new WorkQueueIntake(context, totals, undelivered, subscription, limits, background);
         totals.onDeadLetter((run, reason) -> deadLetters.addToExchangeOutbox(definition(), run, reason));
     }
 
@@ -382,9 +385,13 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         subscription.relocate(wantedRun, rewriter);
     }
 
+    /** Returns none for the temporary default dead-letter queue, whose definition moves all messages in one command. */
     @Override
     public Map<Long, Pageable> pageable() {
-        return undelivered.pageable();
+        boolean staysInHeap = LocalQueueIds.isLocal(definition().queueId())
+                && definition().name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+                && context.shard().has(FormatFeature.CONSOLIDATED_LANES);
+        return staysInHeap ? Collections.emptyMap() : undelivered.pageable();
     }
 
     /** Ignores the id if the queue has no lanes, since it then has only one list. */

@@ -18,6 +18,12 @@ public interface DeadLetters {
      */
     int capacity(long queueId, Run run);
 
+    /** Returns whether a dead-letter queue would accept this much, possibly by dropping its oldest messages. */
+    boolean canTake(long queueId, long messages, long bytes);
+
+    /** Returns how many dead letters of the queue wait in the outbox for its dead-letter exchange. */
+    long exchangeOutboxCount(QueueDefinition from);
+
     /**
      * Returns the id of the group's default dead-letter queue, and creates that queue if it is missing. It takes the
      * exhausted messages of queues without a dead-letter queue or exchange, as {@link ReturnedMessages} describes.

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> every consumer that has credit and no selector is in {@link #readyConsumers}. After a
  * dispatch that is not {@linkplain #isPending pending}, the subscription is paused, or no message is deliverable, or no
  * consumer has credit and no pull receive waits. The source's messages are not deliverable while they await a selector
- * scan, at the {@linkplain #isAtRunLimit limit of unsettled runs}, or while {@link #withholdsSource}.
+ * scan, at the {@linkplain #isAtRunLimit limit of unsettled runs}, or while {@link #withholdsSource}. They also
+ * wait behind expired messages whose expiry is paused.
  */
 public final class Dispatcher {
     /**
@@ -326,6 +327,7 @@ public final class Dispatcher {
                         || selectorFilter.isStalled()
                         || runLimit.isReached()
                         || withholdsSource()
+                        || parts.totals().holdsExpired()
                         || runLimit.nextDueMs() != Run.NEVER);
         int readyCount = 0;
         boolean stopped = pending || !upToDate || isPaused();

@@ -92,7 +92,8 @@ final class SelectiveDelivery {
     private boolean prepareRecipient(SelectorGroup group, MatchCursor matchCursor) {
         return stepsLeft > 0
                 && (pullHolder == null ? group.skipToFirstWithCredit() != null : pullHolder.hasCredit())
-                && (matchCursor == group.waitingCursor || !runLimit.isReached())
+                && (matchCursor == group.waitingCursor
+                        || !runLimit.isReached() && !parts.totals().holdsExpired())
                 && (!oneAtATime.getAsBoolean()
                         || matchCursor == group.waitingCursor
                                 && parts.checkedOut().unacked() == 0);

@@ -56,6 +56,8 @@ record GrowthGuard(HeapAccount account, ShardStats stats) {
     }
 
     private boolean hasFree(long tenantId, int percent) {
-        return account.allows(tenantId, HeapUse.BACKLOG, account.shareBytes() * percent / 100);
+        // Asking whether these bytes are allowed would count them as used, which lowers the share on a crowded node.
+        return account.allows(tenantId, HeapUse.BACKLOG, 0)
+                && account.roomBytes(tenantId, HeapUse.BACKLOG) >= account.shareBytes() * percent / 100;
     }
 }

@@ -40,7 +40,14 @@ class GrowthGuardTest {
             assertThat(pauseCount(shard)).isZero();
 
             long percent = shard.account.shareBytes() / 100;
-            shard.account.charge(TENANT, HeapUse.BACKLOG, 90 * percent);
+            // With this neighbour, any further growth would lower the share.
+            shard.account.charge(TENANT + 1, HeapUse.BACKLOG, 50 * percent);
+            shard.account.charge(TENANT, HeapUse.BACKLOG, 50 * percent);
+            shard.passAlive(2_000);
+            assertThat(pauseCount(shard)).isZero();
+
+            shard.account.charge(TENANT + 1, HeapUse.BACKLOG, -50 * percent);
+            shard.account.charge(TENANT, HeapUse.BACKLOG, 40 * percent);
             shard.passAlive(2_000);
             assertThat(isPaused(shard)).isTrue();
             assertThat(shard.meters.events().find("t" + TENANT, event -> event.kind() == Event.Kind.WORK_PAUSED, 10))

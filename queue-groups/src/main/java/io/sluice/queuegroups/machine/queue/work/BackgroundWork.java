@@ -5,8 +5,11 @@ import io.sluice.protocol.OverflowPolicy;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.context.QueueTotals;
+import io.sluice.queuegroups.machine.queue.messages.MessageLoad;
 import io.sluice.queuegroups.machine.state.WorkBudget;
 import io.sluice.queuegroups.machine.store.Run;
+import io.sluice.queuegroups.machine.store.RunDeque;
+import io.sluice.queuegroups.machine.subscription.DeadLetters;
 import io.sluice.queuegroups.machine.subscription.Subscription;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +21,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Sorting always grows the heap, since lanes take more of it than a list. The other work grows it only if it moves
  * consolidated messages to another queue or an outbox. Otherwise it frees heap, and a pause does not affect it.
  *
- * <p><em>Invariants:</em> paused work is never due, so it causes no tick. Deliveries do not depend on any of this work.
+ * <p><em>Invariants:</em> paused work is never due, so it causes no tick. Deliveries depend on this work only
+ * if it {@linkplain #holdsExpired holds expired messages}.
  */
 public final class BackgroundWork {
+    /** While expiry is paused, a dispatch fills the outbox for the dead-letter exchange only up to this length. */
+    private static final int MAX_OUTBOX_MESSAGES = 1_000;
+
     private final GroupContext context;
     private final QueueTotals totals;
     private final UndeliveredMessages undelivered;
     private final Subscription subscription;
     private final WorkQueueLimits limits;
     private final Redrive redrive;
+    private final DeadLetters deadLetters;
 
     /** Whether ticks must remove more messages to bring the queue within its limits. */
     private boolean shrinking;
@@ -58,14 +66,17 @@ public final class BackgroundWork {
             UndeliveredMessages undelivered,
             Subscription subscription,
             WorkQueueLimits limits,
-            Redrive redrive) {
+            Redrive redrive,
+            DeadLetters deadLetters) {
         this.context = context;
         this.totals = totals;
         this.undelivered = undelivered;
         this.subscription = subscription;
         this.limits = limits;
         this.redrive = redrive;
+        this.deadLetters = deadLetters;
         limits.leaveExcessToTicksWhile(this::shrinksInSteps);
+        totals.holdExpiredWhile(this::holdsExpired);
     }
 
     public boolean isPaused() {
@@ -73,6 +84,9 @@ public final class BackgroundWork {
     }
 
     public void setPaused(boolean newPaused) {
+        if (paused) {
+            redrive.restartRateIfBehind();
+        }
         paused = newPaused;
     }
 
@@ -125,6 +139,56 @@ public final class BackgroundWork {
         return shrinking && context.shard().has(FormatFeature.PAUSED_WORK) && growsHeap(Kind.SHRINKING);
     }
 
+    /**
+     * Returns whether a new message would dead-letter more than one step of a consolidated excess, unless ticks do
+     * that. Shrinking ends when the dead-letter queue is full, so an excess can remain until that queue has room again.
+     */
+    public boolean canResumeShrinking() {
+        QueueDefinition definition = totals.definition();
+        if (definition.overflow() == OverflowPolicy.REJECT || !isFarOverLimits(Kind.SHRINKING)) {
+            return false;
+        }
+        MessageLoad step = step();
+        return definition.hasDeadLetterExchange()
+                || deadLetters.canTake(definition.deadLetterQueueId(), step.messages(), step.bytes());
+    }
+
+    /** Leaves a large excess to ticks. Call it before new messages are checked against the limits. */
+    void resumeShrinking() {
+        shrinking = shrinking || canResumeShrinking();
+    }
+
+    /** Returns whether new messages must not make room by expiry, since that could load a consolidated backlog. */
+    boolean leavesExpiryToTicks() {
+        return shrinksInSteps() || isFarOverLimits(Kind.EXPIRY);
+    }
+
+    /** Returns whether the queue is over a limit by more than one step, and removing that excess grows the heap. */
+    private boolean isFarOverLimits(Kind removal) {
+        if (limits.hasCapacity(0, 0) || !context.shard().has(FormatFeature.PAUSED_WORK)) {
+            return false;
+        }
+        MessageLoad step = step();
+        return !limits.hasCapacity(-step.messages(), -step.bytes()) && growsHeap(removal);
+    }
+
+    /** Returns how much a new message may displace beyond its own size, by the average size of the messages. */
+    private MessageLoad step() {
+        long averageBytes = totals.bytes() / Math.max(1, totals.messages());
+        return new MessageLoad(RunDeque.CHUNK_RUNS, RunDeque.CHUNK_RUNS * averageBytes);
+    }
+
+    /**
+     * Returns whether a dispatch must leave expired messages in the backlog. During a pause they leave only as fast as
+     * the outbox for the dead-letter exchange drains. Each round of that outbox dispatches the queue again.
+     */
+    private boolean holdsExpired() {
+        return paused
+                && hasBegun(Kind.EXPIRY)
+                && growsHeap(Kind.EXPIRY)
+                && deadLetters.exchangeOutboxCount(totals.definition()) >= MAX_OUTBOX_MESSAGES;
+    }
+
     private boolean mayRun(Kind kind) {
         return !paused || !growsHeap(kind);
     }
@@ -142,6 +206,10 @@ public final class BackgroundWork {
             shrink(budget);
         }
         if (mayRun(Kind.REDRIVE)) {
+            if (paused) {
+                // A paused redrive also continues once consumers have taken the consolidated messages.
+                redrive.restartRateIfBehind();
+            }
             redrive.tick(budget);
         }
     }

@@ -175,7 +175,15 @@ public final class Redrive {
         }
     }
 
-    /** Returns when the next step is due, or {@link Run#NEVER} if no redrive runs, or it sleeps or has nothing to move. */
+    /** Measures the rate anew if the redrive is far behind it, so that a pause allows no burst afterwards. */
+    void restartRateIfBehind() {
+        if (perSecond > 0 && nextAllowedMs() + FULL_PAUSE_MS < context.nowMs()) {
+            rateFromMs = context.nowMs();
+            rateMoved = 0;
+        }
+    }
+
+    /** Returns when the next step is due, or {@link Run#NEVER} if no redrive runs, it sleeps, or a merge is idle. */
     public long nextDueMs() {
         return asleep || isMerge() && available.messages() == 0 ? Run.NEVER : dueMs;
     }

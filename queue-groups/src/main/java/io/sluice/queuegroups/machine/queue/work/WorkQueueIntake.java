@@ -22,18 +22,21 @@ public final class WorkQueueIntake {
     private final UndeliveredMessages undelivered;
     private final Subscription subscription;
     private final WorkQueueLimits limits;
+    private final BackgroundWork background;
 
     public WorkQueueIntake(
             GroupContext context,
             QueueTotals totals,
             UndeliveredMessages undelivered,
             Subscription subscription,
-            WorkQueueLimits limits) {
+            WorkQueueLimits limits,
+            BackgroundWork background) {
         this.context = context;
         this.totals = totals;
         this.undelivered = undelivered;
         this.subscription = subscription;
         this.limits = limits;
+        this.background = background;
     }
 
     /** Stores the messages in order, up to the first one that does not fit. Returns how many were stored. */
@@ -100,10 +103,11 @@ public final class WorkQueueIntake {
     /**
      * Removes expired messages that no tick has removed yet, until the given amount fits or a step finds none.
      * Otherwise they could cause a live message to be dropped, dead-lettered or refused. Does nothing before format
-     * version 2.
+     * version 2. A large consolidated excess is left to ticks instead.
      */
     private void expireFor(long messages, long bytes) {
-        boolean more = context.shard().has(FormatFeature.EXPIRY_MAKES_ROOM) && !limits.leavesExcessToTicks();
+        background.resumeShrinking();
+        boolean more = context.shard().has(FormatFeature.EXPIRY_MAKES_ROOM) && !background.leavesExpiryToTicks();
         while (more && !limits.hasCapacity(messages, bytes)) {
             long before = totals.messages();
             WorkBudget budget = new WorkBudget(RunDeque.CHUNK_RUNS);

@@ -43,7 +43,7 @@ public final class WorkQueueLimits {
         leavesExcessToTicks = condition;
     }
 
-    boolean leavesExcessToTicks() {
+    private boolean leavesExcessToTicks() {
         return leavesExcessToTicks.getAsBoolean();
     }
 
