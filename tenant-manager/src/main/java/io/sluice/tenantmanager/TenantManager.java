@@ -131,7 +131,7 @@ public final class TenantManager implements AutoCloseable {
                 control,
                 parts.shards(),
                 admission::usage,
-                new ChangeRequests.NodeQueries(keyUse, zstd),
+                new ChangeRequests.NodeQueries(keyUse, zstd, heap),
                 samples);
         this.usage = new UsageRecords(control, parts.shards());
         samples.onSample(usage::sampled);

@@ -100,6 +100,23 @@ public final class HeapList {
                         .orElseThrow());
     }
 
+    /** The least room for the tenant's backlog, of the nodes that answer and hold some of it, or else of all. */
+    public Future<Long> backlogRoomBytes(long tenantId) {
+        return lists.ask(LIST, JsonObject.of(TENANT_ID, tenantId)).map(answer -> backlogRoomBytes(answer.rows()));
+    }
+
+    static long backlogRoomBytes(List<JsonObject> rows) {
+        String backlog = HeapUse.BACKLOG.label();
+        List<JsonObject> holders = rows.stream()
+                .filter(row -> row.getJsonObject("uses").getLong(backlog) > 0)
+                .toList();
+        return (holders.isEmpty() ? rows : holders)
+                .stream()
+                        .mapToLong(row -> row.getJsonObject("room").getLong(backlog))
+                        .min()
+                        .orElseThrow();
+    }
+
     private JsonObject tenantRow(long tenantId) {
         return holding(tenantId)
                 .put(NODE, self)

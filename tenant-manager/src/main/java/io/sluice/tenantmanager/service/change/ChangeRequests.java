@@ -9,6 +9,7 @@ import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.lists.ZstdList;
 import io.sluice.tenantmanager.samples.Samples;
@@ -69,7 +70,7 @@ public final class ChangeRequests {
     private final AuditWriter notes;
 
     /** The questions that the checks ask all nodes. */
-    public record NodeQueries(KeyUseList keys, ZstdList zstd) {}
+    public record NodeQueries(KeyUseList keys, ZstdList zstd, HeapList heap) {}
 
     /** @param usage returns the use of the tenant with that id, as last reported */
     public ChangeRequests(
@@ -82,7 +83,8 @@ public final class ChangeRequests {
         this.control = control;
         this.routes = new PolicyRouteCheck(control, shards);
         this.filters = new DeclaredFilterCheck(control, shards);
-        this.merges = new BacklogMergeCheck(control, shards);
+        this.merges = new BacklogMergeCheck(
+                control, shards, nodes.heap, id -> usage.apply(id).storageBytes());
         this.policies = new PartitionPolicyCheck(control, shards);
         this.returns =
                 new UndeleteCheck(vertx, control, shards, id -> usage.apply(id).storageBytes());

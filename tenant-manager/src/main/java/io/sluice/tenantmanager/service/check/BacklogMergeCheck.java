@@ -1,25 +1,30 @@
 package io.sluice.tenantmanager.service.check;
 
-import io.sluice.config.HeapUse;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
+import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.NamedQueues;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
+import io.sluice.tenantmanager.lists.HeapList;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.forecast.BacklogMerge;
 import io.sluice.tenantmanager.service.inspect.Surveys;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Refuses a change of a queue's type if its tenant has no heap for the {@link BacklogMerge}. The merge is one command,
  * so it cannot pause at the limit, as other work does (docs/adr/0290). No force overrides the refusal.
  *
  * <p>Safe for any thread.
+ *
+ * @param storageBytes returns the storage of the tenant with that id, as last reported
  */
-public record BacklogMergeCheck(ControlService control, DataShards shards) {
+public record BacklogMergeCheck(
+        ControlService control, DataShards shards, HeapList heap, LongUnaryOperator storageBytes) {
     public Future<Optional<Refused>> check(ControlCommand command) {
         TenantRecord after =
                 NamedQueues.of(command).findAny().isPresent() && control.preview(command) instanceof Done done
@@ -32,27 +37,47 @@ public record BacklogMergeCheck(ControlService control, DataShards shards) {
         Surveys surveys = new Surveys(control.state(), shards);
         Future<Load> total = Future.succeededFuture(new Load("", 0));
         for (BacklogMerge merge : BacklogMerge.between(before, after)) {
-            // Definitions may change while a shard is unavailable.
-            total = total.compose(sum ->
-                    merge.runs(surveys).otherwise(0L).map(runs -> sum.plus(merge.address(), merge.heapBytes(runs))));
+            total = total.compose(sum -> merge.runs(surveys)
+                    .map(runs -> sum.plus(merge.address(), merge.heapBytes(runs)))
+                    .otherwise(failure -> sum.plusUncounted(
+                            merge.address(), merge.maxHeapBytes(storageBytes.applyAsLong(before.id())))));
         }
-        return total.map(load -> refusal(load, control.heap().roomBytes(before.id(), HeapUse.BACKLOG)));
+        return total.compose(load -> load.bytes + load.uncountedBytes == 0
+                ? Future.succeededFuture(Optional.empty())
+                : heap.backlogRoomBytes(before.id()).map(roomBytes -> refusal(load, roomBytes)));
     }
 
     /**
      * The heap that all merges of a change take.
      *
      * @param queue the first queue that takes any
+     * @param uncountedQueue a queue whose shard did not respond, or an empty string
+     * @param uncountedBytes the most that all such queues may take, judging by the tenant's storage
      */
-    record Load(String queue, long bytes) {
+    record Load(String queue, long bytes, String uncountedQueue, long uncountedBytes) {
+        Load(String queue, long bytes) {
+            this(queue, bytes, "", 0);
+        }
+
         Load plus(String next, long moreBytes) {
-            return new Load(bytes > 0 ? queue : next, bytes + moreBytes);
+            return new Load(bytes > 0 ? queue : next, bytes + moreBytes, uncountedQueue, uncountedBytes);
+        }
+
+        Load plusUncounted(String next, long maxBytes) {
+            return new Load(queue, bytes, next, Math.max(uncountedBytes, maxBytes));
         }
     }
 
     static Optional<Refused> refusal(Load load, long roomBytes) {
-        if (load.bytes <= Math.max(0, roomBytes)) {
+        if (load.bytes + load.uncountedBytes <= Math.max(0, roomBytes)) {
             return Optional.empty();
+        }
+        if (load.bytes <= Math.max(0, roomBytes)) {
+            return Optional.of(new Refused(
+                    Reason.UNAVAILABLE,
+                    "form",
+                    "the shard of queue " + load.uncountedQueue + " does not respond, so it is unknown whether the"
+                            + " tenant has the heap for the new form: try again when the shard is available"));
         }
         return Optional.of(Refused.quota(
                 "form",

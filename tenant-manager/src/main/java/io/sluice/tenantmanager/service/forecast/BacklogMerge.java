@@ -20,6 +20,7 @@ public record BacklogMerge(GroupRecord group, QueueRecord queue) {
     private static final int TOPIC_RUN_BYTES = 10;
 
     private static final int LANE_RUN_BYTES = 16;
+    private static final int SMALL_MESSAGE_BYTES = 16;
 
     public static List<BacklogMerge> between(TenantRecord before, TenantRecord after) {
         List<BacklogMerge> merges = new ArrayList<>();
@@ -46,6 +47,11 @@ public record BacklogMerge(GroupRecord group, QueueRecord queue) {
     /** Completes with the number of consolidated runs that the merge loads. */
     public Future<Long> runs(Surveys surveys) {
         return surveys.interleavedRuns(group, queue.id());
+    }
+
+    /** Estimates the most heap that the merge takes if the queue has all of this storage, in very small messages. */
+    public long maxHeapBytes(long storageBytes) {
+        return heapBytes(storageBytes / SMALL_MESSAGE_BYTES);
     }
 
     public long heapBytes(long runs) {

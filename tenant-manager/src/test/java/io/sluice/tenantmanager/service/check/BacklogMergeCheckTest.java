@@ -16,6 +16,15 @@ class BacklogMergeCheckTest {
     }
 
     @Test
+    void aMergeThatCannotBeCountedPassesOnlyIfTheTenantsWholeStorageWouldFit() {
+        Load load = new Load("g/a", 1_000).plusUncounted("g/b", 5_000).plusUncounted("g/c", 5_000);
+
+        assertThat(BacklogMergeCheck.refusal(load, 6_000)).isEmpty();
+        assertThat(BacklogMergeCheck.refusal(load, 5_999).orElseThrow().message())
+                .contains("g/c", "does not respond", "try again");
+    }
+
+    @Test
     void aChangeThatLoadsNothingPassesBeyondTheLimit() {
         assertThat(BacklogMergeCheck.refusal(new Load("g/a", 0), -1)).isEmpty();
     }
