@@ -1,6 +1,7 @@
 package io.sluice.gatewayrocketmq;
 
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.session.GroupSessionState;
 import io.sluice.gatewayrocketmq.groups.GroupChannel;
 import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.gatewayrocketmq.wire.JsonBody;
@@ -65,7 +66,8 @@ final class Groups {
                 ? "the connection uses " + MAX_GROUPS + " consumer groups: give further consumers another instanceName"
                 : uses.isEmpty() ? null : link.core.heap().refusal(GROUP_HEAP_BYTES);
         if (refusal != null) {
-            throw Declined.unavailable(refusal);
+            throw Declined.unavailable(
+                    uses.size() >= MAX_GROUPS ? refusal : GroupSessionState.withDeletionAdvice(refusal));
         }
         GroupChannel channel = new GroupChannel(
                 link.loop.node.coordinators(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
 import io.sluice.queuegroups.api.CommandType;
@@ -13,6 +14,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,15 @@ class ConsumerGroupTest {
     private static int notifications(RocketRig.Client client) {
         assertThat(client.response(0)).isNull();
         return client.notifications;
+    }
+
+    @Test
+    void aGroupThatLacksHeapLeavesAnEventThatNamesTheDeletionOfOldGroups() {
+        a.send("logs in");
+        rig.node.tenants.heap.fullElsewhere(Map.of(AdapterRig.ACME, Set.of(HeapUse.CLIENTS)));
+        a.begin(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=1");
+        rig.node.passEverywhere(1_000);
+        assertThat(rig.events()).contains("a consumer group could not be stored", "sluice presence delete");
     }
 
     @Test

@@ -83,7 +83,9 @@ final class GroupLoop {
 
     private static Refusal refusal(GroupSessionState.Failure failure) {
         return failure == GroupSessionState.Failure.FULL
-                ? Refusal.of(ErrorCode.QUOTA_EXCEEDED, "the consumer group has no room: see the tenant's events")
+                ? Refusal.of(
+                        ErrorCode.QUOTA_EXCEEDED,
+                        GroupSessionState.withDeletionAdvice("the consumer group has no room: see the tenant's events"))
                 : Refusal.of(ErrorCode.UNAVAILABLE, NOT_HERE);
     }
 

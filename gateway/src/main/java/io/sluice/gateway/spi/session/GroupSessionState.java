@@ -44,6 +44,8 @@ import java.util.stream.Stream;
 public final class GroupSessionState implements AdapterClient {
     public static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
+    private static final String NOT_STORED = "a consumer group could not be stored: ";
+    private static final String DELETE_COMMAND = "sluice presence delete";
     private static final int PATIENCE_MS = 10_000;
     private static final int MAX_HELD_MS = 300_000;
     private static final int ENTRY_HEAP_BYTES = 128;
@@ -120,7 +122,11 @@ public final class GroupSessionState implements AdapterClient {
         Credential credential = new Credential.Vouched(
                 key.tenantId(), key.tenant(), ConsumerGroupEntries.KEY_NAME, List.of("consume:" + key.home() + "/*"));
         gateway.core.open(new Login(credential, "group " + key.groupId(), 0, Features.PRESENCES, new byte[0]));
-        if (!gateway.isLoggedIn() || heap().refusal(0) != null) {
+        String noHeap = gateway.isLoggedIn() ? heap().refusal(0) : null;
+        if (noHeap != null) {
+            reportNoRoom(noHeap);
+        }
+        if (!gateway.isLoggedIn() || noHeap != null) {
             close();
             return claimed.future();
         }
@@ -320,7 +326,23 @@ public final class GroupSessionState implements AdapterClient {
     }
 
     private void report(Throwable cause) {
-        services.reportRefusal(key.tenant(), key.home(), "a consumer group could not be stored: " + cause.getMessage());
+        if (Refusal.is(cause, ErrorCode.QUOTA_EXCEEDED) || Refusal.is(cause, ErrorCode.TOO_LARGE)) {
+            reportNoRoom(String.valueOf(cause.getMessage()));
+        } else {
+            services.reportRefusal(key.tenant(), key.home(), NOT_STORED + cause.getMessage());
+        }
+    }
+
+    /** Leaves an event for a refusal for lack of heap or room, since the protocols have no text for it. */
+    public void reportNoRoom(String reason) {
+        services.reportRefusal(key.tenant(), key.home(), NOT_STORED + withDeletionAdvice(reason));
+    }
+
+    /** Completes a refusal for lack of heap or room with the command that deletes old consumer groups. */
+    public static String withDeletionAdvice(String reason) {
+        return reason.contains(DELETE_COMMAND)
+                ? reason
+                : reason + ". '" + DELETE_COMMAND + "' deletes an old consumer group with its offsets";
     }
 
     /** @param what continues a sentence whose subject is the group */

@@ -340,11 +340,13 @@ public final class CoordinatedGroup {
         /** Charges an advance, which the next {@link #pass} corrects. */
         @Override
         public boolean reserve(long bytes) {
-            boolean granted = membersHeap.refusal(bytes) == null;
-            if (granted) {
+            String refusal = membersHeap.refusal(bytes);
+            if (refusal == null) {
                 membersHeap.add(bytes);
+            } else {
+                sessionState.reportNoRoom(refusal);
             }
-            return granted;
+            return refusal == null;
         }
 
         @Override
