@@ -21,6 +21,7 @@ import io.sluice.queuegroups.machine.queue.OutboxHead;
 import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,6 +165,25 @@ class PausedWorkTest {
         TestSelectorScanner.settle(clients);
         tickWhileDue();
         assertThat(h.stats(QUEUE).ready()).isGreaterThan(COUNT - 1_000);
+
+        pause(false);
+        tickWhileDue();
+        TestSelectorScanner.settle(clients);
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConsumerWithASelectorCausesNoTickWhileTheSortingIsPaused(boolean ordered) {
+        consolidate();
+        pause(true);
+        define(Map.of("priority", true, "orderByKey", ordered));
+        Clients clients = new Clients(h);
+        h.apply(h.subscribe(2, QUEUE, 1, SubscriptionSpec.NONE.withWhere("id IS NULL")));
+        TestSelectorScanner.settle(clients);
+        IntStream.range(0, 20).forEach(tick -> h.tick(5));
+        assertThat(h.machine.nextDueMs()).isGreaterThan(h.nowMs + 1_000);
+        assertThat(h.stats(QUEUE).unacked()).isEqualTo(ordered ? 0 : 1);
 
         pause(false);
         tickWhileDue();

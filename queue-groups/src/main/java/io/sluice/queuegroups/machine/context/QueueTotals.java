@@ -50,6 +50,7 @@ public final class QueueTotals {
     /** Null unless these are the totals of a work queue. */
     private @Nullable BooleanSupplier holdsExpired;
 
+    private boolean workPaused;
     private String subscription = "";
     /**
      * In a topic: the dead letters of each subscription since {@link #takeDeadLetters}, or null if there are none. Not
@@ -144,6 +145,15 @@ public final class QueueTotals {
 
     public boolean expired(Run run, long nowMs) {
         return deliveryTtl().expired(run, nowMs);
+    }
+
+    /** Returns whether the leader has paused the queue's own work, such as the sorting into lanes. */
+    public boolean isWorkPaused() {
+        return workPaused;
+    }
+
+    public void setWorkPaused(boolean paused) {
+        workPaused = paused;
     }
 
     public void holdExpiredWhile(BooleanSupplier condition) {

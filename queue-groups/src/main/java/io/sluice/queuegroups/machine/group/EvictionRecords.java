@@ -56,6 +56,11 @@ final class EvictionRecords implements IdleProducers {
             return records.capacity() / RECORD_BYTES;
         }
 
+        @SuppressWarnings("ByteBufferBackingArray") // Each block has a whole array of its own.
+        byte[] bytes() {
+            return records.array();
+        }
+
         /** Returns the offset of the record with this hash, or else the complement of the offset where it belongs. */
         int search(long hash) {
             int low = 0;
@@ -77,14 +82,14 @@ final class EvictionRecords implements IdleProducers {
         Block with(long hash, long position, long usedMs) {
             int at = ~search(hash);
             ByteBuffer more = ByteBuffer.allocate(records.capacity() + RECORD_BYTES);
-            more.put(records.array(), 0, at).putLong(hash).putLong(position).putLong(usedMs);
-            return new Block(more.put(records.array(), at, more.remaining()), Math.max(newestUseMs, usedMs));
+            more.put(records.slice(0, at)).putLong(hash).putLong(position).putLong(usedMs);
+            return new Block(more.put(records.slice(at, more.remaining())), Math.max(newestUseMs, usedMs));
         }
 
         Block without(int at) {
             ByteBuffer fewer = ByteBuffer.allocate(records.capacity() - RECORD_BYTES);
-            fewer.put(records.array(), 0, at);
-            return new Block(fewer.put(records.array(), at + RECORD_BYTES, fewer.remaining()), newestUseMs);
+            fewer.put(records.slice(0, at));
+            return new Block(fewer.put(records.slice(at + RECORD_BYTES, fewer.remaining())), newestUseMs);
         }
     }
 
@@ -218,7 +223,7 @@ final class EvictionRecords implements IdleProducers {
         for (Block block : blocks) {
             out.i64(block.newestUseMs);
             out.varint(block.count());
-            out.shared(block.records.array(), StateWriter.crc(block.records.array()));
+            out.shared(block.bytes(), StateWriter.crc(block.bytes()));
         }
     }
 

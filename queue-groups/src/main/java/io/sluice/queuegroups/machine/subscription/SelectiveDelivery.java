@@ -128,12 +128,19 @@ final class SelectiveDelivery {
         stepsLeft--;
     }
 
-    /** Delivers the matches in the source. Gives up all remaining steps instead while the lanes must be sorted. */
+    /**
+     * Delivers the matches in the source. Gives up all remaining steps instead while ticks sort the lanes. While that
+     * work is paused, only a queue with ordered message keys waits for it.
+     */
     private void serveReady(SelectorGroup group, ReadyRuns ready) {
         if (ready instanceof LaneSource lanes && lanes.canSort()) {
             // The messages of a key may still be in several lanes. A tick sorts them, and then dispatches again.
-            stepsLeft = 0;
-            return;
+            if (!parts.totals().isWorkPaused()) {
+                stepsLeft = 0;
+                return;
+            } else if (parts.totals().definition().orderByKey()) {
+                return;
+            }
         }
         MatchCursor matchCursor = group.readyCursor;
         visitCount = 0;

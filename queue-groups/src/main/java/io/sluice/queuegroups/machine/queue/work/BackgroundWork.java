@@ -39,8 +39,6 @@ public final class BackgroundWork {
     /** Whether ticks must remove more messages to bring the queue within its limits. */
     private boolean shrinking;
 
-    private boolean paused;
-
     /** The kinds of work that can be paused. */
     public enum Kind {
         EXPIRY("dead-lettering of expired messages"),
@@ -80,14 +78,14 @@ public final class BackgroundWork {
     }
 
     public boolean isPaused() {
-        return paused;
+        return totals.isWorkPaused();
     }
 
     public void setPaused(boolean newPaused) {
-        if (paused) {
+        if (isPaused()) {
             redrive.restartRateIfBehind();
         }
-        paused = newPaused;
+        totals.setWorkPaused(newPaused);
     }
 
     public boolean isShrinking() {
@@ -97,7 +95,7 @@ public final class BackgroundWork {
     /** Restores the state from a snapshot. */
     public void restore(boolean wasShrinking, boolean wasPaused) {
         shrinking = wasShrinking;
-        paused = wasPaused;
+        totals.setWorkPaused(wasPaused);
     }
 
     /** Returns a kind of work that has begun and grows the heap, whether it is paused or not; or null. */
@@ -183,14 +181,14 @@ public final class BackgroundWork {
      * the outbox for the dead-letter exchange drains. Each round of that outbox dispatches the queue again.
      */
     private boolean holdsExpired() {
-        return paused
+        return isPaused()
                 && hasBegun(Kind.EXPIRY)
                 && growsHeap(Kind.EXPIRY)
                 && deadLetters.exchangeOutboxCount(totals.definition()) >= MAX_OUTBOX_MESSAGES;
     }
 
     private boolean mayRun(Kind kind) {
-        return !paused || !growsHeap(kind);
+        return !isPaused() || !growsHeap(kind);
     }
 
     public void tick(WorkBudget budget) {
@@ -206,7 +204,7 @@ public final class BackgroundWork {
             shrink(budget);
         }
         if (mayRun(Kind.REDRIVE)) {
-            if (paused) {
+            if (isPaused()) {
                 // A paused redrive also continues once consumers have taken the consolidated messages.
                 redrive.restartRateIfBehind();
             }
