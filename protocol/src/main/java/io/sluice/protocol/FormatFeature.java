@@ -260,7 +260,7 @@ public enum FormatFeature {
     ABSENT_SESSIONS_FIRST(7),
     /** The backlogs of queues with priorities, and dead letters, are consolidated. */
     CONSOLIDATED_LANES(7),
-    /** The leader pauses the work with which a queue grows its tenant's heap. */
+    /** The leader pauses the work with which a queue grows its tenant's heap. Turning lanes off ends a sorting. */
     PAUSED_WORK(7);
 
     private final int since;

@@ -22,6 +22,7 @@ import io.sluice.queuegroups.machine.queue.work.BackgroundWork;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,28 @@ class PausedWorkTest {
         h.apply(h.subscribe(2, QUEUE, COUNT));
         tickWhileDue();
         assertThat(h.stats(QUEUE).unacked()).isEqualTo(COUNT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void turningLanesOffEndsTheSortingAndKeepsTheOrder(int rounds) {
+        consolidate();
+        pause(true);
+        for (int round = 0; round < rounds; round++) {
+            begin(BackgroundWork.Kind.SORTING);
+            assertThat(growingWork()).isEqualTo(BackgroundWork.Kind.SORTING);
+            define(Map.of());
+            assertThat(growingWork()).isNull();
+        }
+        h.apply(Harness.publish(3, h.openProducer(3), 1, false, QUEUE, Harness.plain(COUNT + 1, 1)));
+        TestConsolidator.of(h).run(512);
+        h.restart();
+
+        Clients clients = new Clients(h);
+        Clients.Taker taker = clients.subscribe(QUEUE, COUNT + 1);
+        clients.pass(0);
+        assertThat(taker.ids())
+                .isEqualTo(LongStream.rangeClosed(1, COUNT + 1).boxed().toList());
     }
 
     @Test

@@ -12,7 +12,7 @@ final class Lane {
     static final int LAST_PRIORITY_ID = 256;
 
     final int id;
-    final RunDeque ready;
+    RunDeque ready;
     /** When the lane was last served or else created, by the logical clock of {@link LaneScheduler#beginSlice}. */
     long servedAt;
     /** The number of this lane's messages that are checked out to consumers. */

@@ -183,6 +183,27 @@ public final class LaneSource implements ReadyRuns {
     }
 
     /**
+     * Ends the sorting without loading a run: each unsorted deque becomes a lane as it is. That keeps the order only
+     * {@link #BY_POSITION}. The consolidated and the longest deques get the low ids, which are {@link #pageable}.
+     */
+    public void endSorting() {
+        unsorted.lists()
+                .sort(Comparator.comparing(RunDeque::hasPagedRuns)
+                        .thenComparingLong(RunDeque::messages)
+                        .reversed());
+        int id = 0;
+        for (RunDeque list : unsorted.lists()) {
+            while (!getOrCreateLane(id).ready.isEmpty()) {
+                id++;
+            }
+            Lane lane = lanes.get(id);
+            lane.ready = list;
+            reindex(lane);
+        }
+        unsorted.lists().clear();
+    }
+
+    /**
      * Sets whether unsorted messages wait until the leader has read their lanes from their headers. A message that is
      * needed before then keeps its previous lane. {@link #write} does not store this setting, so the caller restores
      * it.

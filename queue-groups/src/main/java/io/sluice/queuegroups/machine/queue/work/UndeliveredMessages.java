@@ -232,8 +232,8 @@ public final class UndeliveredMessages {
     }
 
     /**
-     * Applies a new definition to the messages that the queue already has: adjusts their delay, and starts a conversion
-     * of their expiry or a sorting into other lanes if needed. It must follow {@link #updateLanes}.
+     * Applies a new definition to the messages that the queue already has: adjusts their delay, starts a conversion of
+     * their expiry, and starts or ends a sorting into lanes if needed. It must follow {@link #updateLanes}.
      */
     public void applyDefinition(QueueDefinition before) {
         QueueDefinition definition = totals.definition();
@@ -241,6 +241,9 @@ public final class UndeliveredMessages {
         delayed.redefine(context.nowMs(), definition.delayMs());
         if (lanes != null && context.shard().has(FormatFeature.PAUSED_WORK)) {
             lanes.liftSortingLimit();
+            if (!definition.needsLanes()) {
+                lanes.endSorting();
+            }
         }
         String fairBy = definition.options().get(QueueOption.FAIR_BY);
         if (!fairBy.equals(before.options().get(QueueOption.FAIR_BY))) {
