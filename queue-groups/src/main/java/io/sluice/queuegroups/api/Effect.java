@@ -85,9 +85,11 @@ public sealed interface Effect
      * Reports to the leader that a temporary queue or a subscription was deleted because it was unused.
      *
      * @param subscription the subscription's name; empty for a queue, whose messages {@link QueueDeleted} counts
+     * @param clientId the client id of the expired session that owned the subscription; otherwise empty
      * @param messages the number of messages that it still had
      */
-    record EndedUnused(long tenantId, String queue, String subscription, long messages) implements Effect {}
+    record EndedUnused(long tenantId, String queue, String subscription, String clientId, long messages)
+            implements Effect {}
 
     /**
      * Reports to the leader that a Kafka transaction was aborted after its timeout.

@@ -60,7 +60,7 @@ class AwaitedClientsTest {
         group.pass(1);
         group.pass(299_999);
         assertThat(group.home().stats(LOCAL).ready()).isOne();
-        assertThat(endedInNextMs()).containsExactly(new Effect.EndedUnused(TENANT, "local", "", 1));
+        assertThat(endedInNextMs()).containsExactly(new Effect.EndedUnused(TENANT, "local", "", "", 1));
         assertThat(count(false)).isZero();
     }
 
@@ -113,7 +113,7 @@ class AwaitedClientsTest {
         var effects =
                 group.home().apply(RoutedGroup.command(new UnsubscribeCommand()).withSender(CONSUMER));
         assertThat(Harness.only(effects, Effect.EndedUnused.class))
-                .containsExactly(new Effect.EndedUnused(TENANT, "local", "", 1));
+                .containsExactly(new Effect.EndedUnused(TENANT, "local", "", "", 1));
     }
 
     @Test
@@ -133,7 +133,7 @@ class AwaitedClientsTest {
         publish("q10");
         restart();
         group.pass(RETURN_MS + expireAfterMs - 1);
-        assertThat(endedInNextMs()).containsExactly(new Effect.EndedUnused(TENANT, "q10", "s", 1));
+        assertThat(endedInNextMs()).containsExactly(new Effect.EndedUnused(TENANT, "q10", "s", "", 1));
         assertThat(subscriptions()).isEmpty();
     }
 

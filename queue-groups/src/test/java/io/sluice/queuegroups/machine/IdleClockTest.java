@@ -83,9 +83,9 @@ class IdleClockTest {
 
         assertThat(Harness.only(group.home().tick(1), Effect.EndedUnused.class))
                 .containsExactly(
-                        new Effect.EndedUnused(TENANT, "q10", "owned", 1),
-                        new Effect.EndedUnused(TENANT, "idle", "", 1),
-                        new Effect.EndedUnused(TENANT, "q10", "s", 1));
+                        new Effect.EndedUnused(TENANT, "q10", "owned", "device", 1),
+                        new Effect.EndedUnused(TENANT, "idle", "", "", 1),
+                        new Effect.EndedUnused(TENANT, "q10", "s", "", 1));
         assertThat(counts()).containsOnly(0);
     }
 

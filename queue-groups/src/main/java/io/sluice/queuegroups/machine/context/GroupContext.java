@@ -89,10 +89,11 @@ public record GroupContext(
      * {@link FormatFeature#IDLE_CLOCK}. Deletes nothing.
      *
      * @param subscription empty if the queue itself ends
+     * @param clientId empty unless the subscription ends with a session
      */
-    public void emitEndedUnused(String queue, String subscription, long messages) {
+    public void emitEndedUnused(String queue, String subscription, String clientId, long messages) {
         if (messages > 0 && shard.has(FormatFeature.IDLE_CLOCK)) {
-            shard.emit(groupId, 0, new Effect.EndedUnused(tenantId, queue, subscription, messages));
+            shard.emit(groupId, 0, new Effect.EndedUnused(tenantId, queue, subscription, clientId, messages));
         }
     }
 }

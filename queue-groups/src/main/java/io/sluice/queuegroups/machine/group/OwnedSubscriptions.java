@@ -66,10 +66,10 @@ final class OwnedSubscriptions {
      * Reports to the leader how many messages are lost, if the subscription will be deleted with its owner. Call it
      * before removing an expired owner.
      */
-    void reportExpiry(Owned owned) {
+    void reportExpiry(Owned owned, String clientId) {
         NamedSubscriptions topic = ownerCounts.getOrDefault(owned, 0) == 1 ? topic(owned) : null;
         if (topic != null && !isDeclared(owned)) {
-            topic.topicSubscriptions().reportExpiry(owned.id);
+            topic.topicSubscriptions().reportExpiry(owned.id, clientId);
         }
     }
 

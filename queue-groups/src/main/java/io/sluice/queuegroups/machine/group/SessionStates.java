@@ -420,7 +420,7 @@ public final class SessionStates {
         publishWill(sessionState);
         if (sessionState.expiryMs > 0
                 && sessionState.endMs() <= context.idleClock().nowMs()) {
-            sessionState.subscriptions.forEach(owned::reportExpiry);
+            sessionState.subscriptions.forEach(each -> owned.reportExpiry(each, sessionState.clientId));
         }
         sessionState.subscriptions.forEach(owned::removeOwner);
         temporaryQueues.ownerEnded(sessionState.id);

@@ -298,7 +298,7 @@ final class TemporaryQueues {
             queues.scheduler().touch(queue);
         }
         if (!budget.exhausted()) {
-            context.emitEndedUnused(queue.definition().name(), "", queue.storedMessages());
+            context.emitEndedUnused(queue.definition().name(), "", "", queue.storedMessages());
             delete(queue.definition().queueId());
         }
     }
@@ -339,7 +339,7 @@ final class TemporaryQueues {
             retainForReconnect(rule);
         } else {
             if (awaitsClients() && rule.ownerId == 0) {
-                context.emitEndedUnused(rule.name, "", queue.storedMessages());
+                context.emitEndedUnused(rule.name, "", "", queue.storedMessages());
             }
             delete(rule.queueId);
         }

@@ -70,16 +70,32 @@ public final class DroppedMessages {
 
     /** The queue is the subject, so that the subscriptions of a fleet make one event. */
     public void endedUnused(Effect.EndedUnused ended) {
-        String what = "Queue " + ended.queue();
-        String remedy = "declare it without auto-delete";
         if (!ended.subscription().isEmpty()) {
             stats.tenant(ended.tenantId()).dropped(DropReason.DELETED, ended.messages());
-            what = "Subscription " + ended.subscription() + " of " + ended.queue();
-            remedy = "make it durable";
         }
-        String text = what + " was no longer used, and ended with its messages. To keep them, " + remedy
-                + ", and give it a longer expiry or none.";
-        tell(Kind.MESSAGES_DROPPED, ended.tenantId(), ended.queue(), text, ended.messages());
+        tell(Kind.MESSAGES_DROPPED, ended.tenantId(), ended.queue(), why(ended), ended.messages());
+    }
+
+    static String why(Effect.EndedUnused ended) {
+        if (!ended.clientId().isEmpty()) {
+            return "The session of client " + printable(ended.clientId()) + " expired with its messages of "
+                    + ended.queue() + ". To keep them, have the client ask for a longer session expiry, or have the"
+                    + " operator raise groups.expiry.sessionMs if that is lower.";
+        }
+        String lost = " was no longer used, and ended with its messages. To keep them, ";
+        if (ended.subscription().isEmpty()) {
+            return "Queue " + ended.queue() + lost
+                    + "declare it without auto-delete, and give it a longer expiry or none.";
+        }
+        return "Subscription " + ended.subscription() + " of " + ended.queue() + lost
+                + "use a durable subscription with a longer expireAfterMs. One that sets none gets the operator's"
+                + " groups.expiry.subscriptionMs.";
+    }
+
+    /** Shortens a name that a client has chosen, and removes its control characters. */
+    private static String printable(String name) {
+        return CONTROLS.matcher(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))
+                .replaceAll(" ");
     }
 
     /** Counts messages that were confirmed although their exchange had no queue for them. */
@@ -96,9 +112,7 @@ public final class DroppedMessages {
     }
 
     public void timedOut(Effect.TransactionTimedOut transaction) {
-        String name = transaction.name();
-        String shown = CONTROLS.matcher(name.substring(0, Math.min(name.length(), MAX_NAME_CHARS)))
-                .replaceAll(" ");
+        String shown = printable(transaction.name());
         String remedy = switch (transaction.limit()) {
             case NONE ->
                 ". Check whether its producer hangs or has stopped, commit sooner, or raise transaction.timeout.ms.";
@@ -168,7 +182,8 @@ public final class DroppedMessages {
         if (reason == DropReason.OVERFLOW && queue.equals(MQTT_TOPICS)) {
             return "Absent or slow subscribers of " + queue
                     + " lose their oldest messages; its subscriptions count them as"
-                    + " missed. Delete unused sessions, or raise maxMessages, maxBytes or the quota storageBytes.";
+                    + " missed. Delete unused sessions, or raise the limit that was reached: maxMessages, maxBytes, the"
+                    + " quota storageBytes, or the nodes' heap (SLUICE_HEAP), of which absent sessions get a share.";
         }
         return switch (reason) {
             case EXPIRED ->

@@ -471,7 +471,16 @@ class ShardStatsTest {
 
     @Test
     void onlyTheOverflowOfMqttNamesTheQuotaThatBoundsSessions() {
-        assertThat(DroppedMessages.why(DropReason.OVERFLOW, "mqtt/topics")).contains("storageBytes");
+        assertThat(DroppedMessages.why(DropReason.OVERFLOW, "mqtt/topics")).contains("storageBytes", "SLUICE_HEAP");
         assertThat(DroppedMessages.why(DropReason.OVERFLOW, "jobs/mails")).doesNotContain("storageBytes");
+    }
+
+    @Test
+    void anExpiryNamesTheSettingThatCanCauseIt() {
+        assertThat(DroppedMessages.why(new Effect.EndedUnused(1, "topics", "mqtt-session.4", "pump\n7", 1)))
+                .contains("client pump 7", "groups.expiry.sessionMs")
+                .doesNotContain("mqtt-session", "durable");
+        assertThat(DroppedMessages.why(new Effect.EndedUnused(1, "news", "audit", "", 1)))
+                .contains("Subscription audit", "expireAfterMs", "groups.expiry.subscriptionMs");
     }
 }

@@ -293,13 +293,19 @@ public final class TopicSubscriptions {
      * Emits an effect with the lag of an unused subscription that the caller removes next, so that the leader counts
      * those messages as dropped and tells the tenant. Emits nothing if the lag is 0, or for a stream or state queue,
      * which loses no messages with a subscription.
+     *
+     * @param clientId empty unless the subscription ends with a session
      */
-    public void reportExpiry(long id) {
+    public void reportExpiry(long id, String clientId) {
         TopicSubscription expired = byId.get(id);
         QueueDefinition topic = parts.topicTotals().definition();
         if (topic.form() == GroupForm.TOPIC) {
             parts.context()
-                    .emitEndedUnused(topic.name(), expired.name, expired.stats().lag());
+                    .emitEndedUnused(
+                            topic.name(),
+                            expired.name,
+                            clientId,
+                            expired.stats().lag());
         }
     }
 
@@ -315,7 +321,7 @@ public final class TopicSubscriptions {
                 return;
             }
             TopicSubscription expired = byId.get(id);
-            reportExpiry(id);
+            reportExpiry(id, "");
             remove(expired);
             onRemoved.accept(expired.list);
         }
