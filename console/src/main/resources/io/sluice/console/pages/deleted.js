@@ -11,7 +11,7 @@ import { redeploy } from "./redeploy.js";
 
 /**
  * @typedef {{tenant: string, account: string, deleted: string, deletedBy: string, keptUntil: string, purged: string,
- *   reason: string, queueCount: number, messages?: number, bytes?: number}} Former
+ *   guaranteed?: boolean, reason: string, queueCount: number, messages?: number, bytes?: number}} Former
  */
 /** @typedef {[string, (row: Former) => unknown, string?]} Column */
 
@@ -27,7 +27,7 @@ const COMMON = [
 ];
 
 /** @type {Column[]} */
-const KEPT = [...COMMON, ["Erased at the latest", (row) => time(row.keptUntil)], ["", buttons]];
+const KEPT = [...COMMON, ["Kept until", keptUntil], ["", buttons]];
 
 /** @type {Column[]} */
 const PURGED = [...COMMON, ["Purged", (row) => time(row.purged)], ["Reason", (row) => row.reason]];
@@ -44,6 +44,11 @@ export function deletedTenants(wanted) {
   };
   return html`${list("Deleted tenants", KEPT, "deleted-tenants", "tenants")} ${ui.trouble("deleted")}
     ${list("Receipts of purges", PURGED, "purge-receipts", "receipts")}`;
+}
+
+/** @param {Former} row */
+function keptUntil(row) {
+  return `${time(row.keptUntil)}, ${row.guaranteed ? "guaranteed" : "if there is room"}`;
 }
 
 /** @param {Former} row */
