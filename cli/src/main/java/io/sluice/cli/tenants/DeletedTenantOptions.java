@@ -49,6 +49,25 @@ final class DeletedTenantOptions {
         return columns;
     }
 
+    /** Returns the lines that tell people which grace periods are guaranteed. An older node does not report that. */
+    static List<String> describeGuarantees(JsonNode tenants) {
+        if (!tenants.path(0).has("guaranteed")) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        for (JsonNode each : tenants) {
+            if (each.path("guaranteed").asBoolean()) {
+                lines.add("guaranteed: " + each.path("tenant").asText() + " (account "
+                        + each.path("account").asText() + ")");
+            }
+        }
+        if (lines.size() < tenants.size()) {
+            lines.add((lines.isEmpty() ? "these tenants" : "the others")
+                    + " are purged earlier if disk space or memory runs short");
+        }
+        return lines;
+    }
+
     /** The outcome of a deletion or a purge, for people. */
     static String describe(JsonNode answer) {
         String name = answer.path("tenant").asText();

@@ -167,7 +167,12 @@ public final class TenantCommand extends CommandGroup {
     @Command(description = "List the deleted tenants that can be undeleted.")
     void deleted(@Mixin AdminOptions admin) {
         List<TableColumn> columns = DeletedTenantOptions.columns(TableColumn.time("KEPT UNTIL", "keptUntil"));
-        admin.printer().rows("tenants", admin.api().all("/v1/deleted-tenants", "tenants"), columns);
+        ArrayNode tenants = admin.api().all("/v1/deleted-tenants", "tenants");
+        admin.printer().rows("tenants", tenants, columns);
+        // Scripts parse the table, so it gets no further column.
+        if (!admin.printsJson()) {
+            DeletedTenantOptions.describeGuarantees(tenants).forEach(admin::say);
+        }
     }
 
     @Command(description = "Undelete a tenant, with its API keys and messages.")

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,8 @@ public final class DefinitionHeap {
     private final HeapAccount account;
     /** By name; confined to the apply thread. */
     private final Map<String, Charge> charges = new HashMap<>();
+    /** The part of the account that is charged in advance, by tenant id. */
+    private final Map<Long, Long> advances = new ConcurrentHashMap<>();
     /** For the records of deleted queues, groups and keys; confined to the apply thread. */
     private long keptCharge;
 
@@ -98,7 +101,8 @@ public final class DefinitionHeap {
      * @param reportedBytes its heap in the shards, if this node does not replicate all of them; else 0
      */
     public long keptBytes(TenantRecord tenant, long reportedBytes) {
-        long heldBytes = account.heldBytes(tenant.id());
+        // An advance outlasts the shards' own count of new definitions, so they would count twice.
+        long heldBytes = account.heldBytes(tenant.id()) - advances.getOrDefault(tenant.id(), 0L);
         for (HeapUse passing : List.of(HeapUse.CLIENTS, HeapUse.BUFFERS, HeapUse.MEMORY_GROUPS)) {
             heldBytes -= account.heldBytes(tenant.id(), passing);
         }
@@ -106,6 +110,11 @@ public final class DefinitionHeap {
         // The account includes the definitions in the control state only while the tenant lives.
         long shardBytes = state.tenant(tenant.id()) == null ? heldBytes : heldBytes - controlBytes;
         return controlBytes + Math.max(Math.max(shardBytes, reportedBytes), DefinitionSizes.inShards(tenant));
+    }
+
+    /** Returns the advances for tenants that were just created. Their own ids hold the same heap. */
+    public long advancedForNewTenantsBytes() {
+        return advances.getOrDefault(NEW_TENANTS, 0L);
     }
 
     /** Charges nothing. */
@@ -173,17 +182,24 @@ public final class DefinitionHeap {
 
     private synchronized Growth reserveAlone(ControlCommand command) {
         Growth growth = growth(command);
-        account.charge(growth.tenantId, HeapUse.QUEUES, growth.controlBytes + growth.shardBytes);
+        advance(growth.tenantId, growth.controlBytes + growth.shardBytes);
         return growth;
     }
 
     /** The command has its outcome. */
     public void logged(Growth growth) {
-        account.charge(growth.tenantId, HeapUse.QUEUES, -growth.controlBytes);
+        advance(growth.tenantId, -growth.controlBytes);
     }
 
     /** The shards have counted what it made. */
     public void counted(Growth growth) {
-        account.charge(growth.tenantId, HeapUse.QUEUES, -growth.shardBytes);
+        advance(growth.tenantId, -growth.shardBytes);
+    }
+
+    private void advance(long tenantId, long bytes) {
+        if (bytes != 0) {
+            advances.merge(tenantId, bytes, (held, added) -> held + added == 0 ? null : held + added);
+            account.charge(tenantId, HeapUse.QUEUES, bytes);
+        }
     }
 }

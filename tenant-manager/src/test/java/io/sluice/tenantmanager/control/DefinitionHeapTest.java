@@ -64,6 +64,23 @@ class DefinitionHeapTest {
     }
 
     @Test
+    void theHeapThatADeletionKeepsIncludesNoAdvance() {
+        DefinitionHeap.Growth creation = memory.reserve(tenant("first", 10));
+        apply(tenant("first", 10));
+        memory.logged(creation);
+        assertThat(memory.advancedForNewTenantsBytes()).isPositive().isEqualTo(creation.shardBytes());
+        memory.counted(creation);
+
+        DefinitionHeap.Growth growth = memory.reserve(tenant("first", 100));
+        apply(tenant("first", 100));
+        memory.logged(growth);
+        long keptBytes = memory.keptBytes(state.tenant("first"), 0);
+        memory.counted(growth);
+        assertThat(growth.shardBytes()).isPositive();
+        assertThat(memory.keptBytes(state.tenant("first"), 0)).isEqualTo(keptBytes);
+    }
+
+    @Test
     void aRestoredStateIsChargedAnewAndADeletedTenantNotAtAll() {
         apply(tenant("first", 512));
         HeapAccount restarted = new HeapAccount(1_000);

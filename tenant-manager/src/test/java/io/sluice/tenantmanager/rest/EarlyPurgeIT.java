@@ -61,7 +61,7 @@ class EarlyPurgeIT {
         for (String query : List.of("", "?keepMs=600000")) {
             Answer refused = server.delete("/tenants/second" + query);
             assertThat(refused.status()).isEqualTo(409);
-            assertThat(refused.raw().body()).contains("disk space needed", "sluice tenant purge", "--purge");
+            assertThat(refused.raw().body()).contains("disk space needed", "sluice tenant purge", "--purge", "retry");
         }
         assertThat(server.delete("/tenants/second?purge=true").status()).isEqualTo(200);
         assertThat(server.post("/deleted-tenants/first/undelete", null).status())

@@ -139,7 +139,8 @@ public final class OffboardingHandlers {
         return "the nodes lack room to keep tenant '" + tenant.name() + "' for its grace period (" + forecast.reason()
                 + "), and never cut short a grace period that was chosen with --keep: make room with `sluice tenant"
                 + " purge` for a tenant that `sluice tenant deleted` lists, or with more disk space or SLUICE_HEAP; or"
-                + " export the tenant and delete it with --purge";
+                + " export the tenant and delete it with --purge. The figures can be some seconds old, so retry before"
+                + " you purge";
     }
 
     private JsonObject deleted(String name, @Nullable TenantRecord tenant, Done done) {

@@ -167,6 +167,7 @@ public final class TenantPurger implements AutoCloseable {
         HeapAccount heap = parts.heap();
         long livingBytes = heap.usedBytes()
                 - heap.heldBytes(HeapAccount.KEPT)
+                - memory.advancedForNewTenantsBytes()
                 - kept.stream().mapToLong(each -> heap.heldBytes(each.id())).sum()
                 - (added == null ? 0 : heap.heldBytes(added.record().id()));
         return new PurgeChoice.Room(
