@@ -438,6 +438,10 @@ final class NodeStarter {
                 || !ports.tcp(BrokerProtocol.ROCKETMQ).isEmpty()) {
             parts.add("lag", tenants.watchLag(config.metrics().maxQueueSeries()));
         }
+        long retryTopicMs = config.groups().expiry().retryTopicMs();
+        if (retryTopicMs > 0) {
+            parts.add("retry topics", tenants.expireRetryTopics(retryTopicMs));
+        }
         announceStart(meters);
         return gateway;
     }

@@ -28,9 +28,16 @@ public record ExpirySettings(
                 min = "0",
                 max = "365d",
                 doc = "expireAfterMs for durable subscriptions that have none and are not declared; 0 for never")
-        long subscriptionMs) {
+        long subscriptionMs,
+
+        @Setting(
+                value = "0",
+                min = "0",
+                max = "365d",
+                doc = "idle time after which an empty retry or dead-letter topic is deleted; 0 for never")
+        long retryTopicMs) {
 
     private static final long WEEK_MS = 7 * 86_400_000L;
 
-    public static final ExpirySettings DEFAULT = new ExpirySettings(WEEK_MS, WEEK_MS, 0, 0);
+    public static final ExpirySettings DEFAULT = new ExpirySettings(WEEK_MS, WEEK_MS, 0, 0, 0);
 }

@@ -24,6 +24,12 @@ public record ClientDeclaration(Set<String> options, Set<String> labels) {
     /** The label of a stream that a client of RocketMQ has created. */
     public static final String ROCKETMQ_MARK = "rocketmq.topic";
 
+    /**
+     * The label of a retry or dead-letter topic that a client of RocketMQ or Pulsar has created by using it. Only such
+     * a topic can expire. A file that leaves the label out removes it.
+     */
+    public static final String RETRY_TOPIC = "retry.topic";
+
     private static final List<String> SQS_MARKS = List.of("sqs.CreatedTimestamp", "sqs.LastModifiedTimestamp");
     private static final List<String> AMQP_MARKS = List.of("amqp.queue", "amqp.form");
     private static final List<String> OF_SQS = labelsOf(

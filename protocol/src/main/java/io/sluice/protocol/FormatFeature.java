@@ -254,7 +254,7 @@ public enum FormatFeature {
     SLEEPING_REDRIVES(7),
     /** The leader evicts idle producers when the heap is short, and an evicted producer leaves a record. */
     EVICTED_PRODUCERS(7),
-    /** An operator sets when transactional ids, consumer groups, sessions and subscriptions expire. */
+    /** An operator sets when transactional ids, consumer groups, sessions, subscriptions and retry topics expire. */
     CLIENT_EXPIRY(7),
     /** The MQTT sessions that have been absent longest lose their messages first. */
     ABSENT_SESSIONS_FIRST(7),

@@ -53,6 +53,7 @@ import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
 import io.sluice.tenantmanager.service.clients.ClientQueues;
 import io.sluice.tenantmanager.service.clients.ClientRouting;
+import io.sluice.tenantmanager.service.upkeep.RetryTopicExpiry;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.ClusterBuckets;
 import io.sluice.tenantmanager.spi.KeyUseStore;
@@ -338,6 +339,17 @@ public final class TenantManager implements AutoCloseable {
         ConsumerLags lags = new ConsumerLags(control.state(), parts.shards());
         return new LagWatch(parts.vertx(), lags, new GroupMemberList(lists), control.log()::isLeader, maxSeries)
                 .start(parts.meters());
+    }
+
+    /** Deletes the retry and dead-letter topics that are idle for that long, until the result is closed. */
+    public AutoCloseable expireRetryTopics(long idleMs) {
+        return new RetryTopicExpiry(
+                parts,
+                control.state(),
+                control.log()::isLeader,
+                command -> !(control.preview(command) instanceof ControlResult.Refused),
+                control::proposeOwn,
+                idleMs);
     }
 
     /** Token buckets in this node's memory: each node grants the whole rate. */

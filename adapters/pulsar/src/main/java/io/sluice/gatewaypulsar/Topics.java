@@ -185,7 +185,7 @@ final class Topics {
         if (created == null && (queue(stream) != null || name.partition() >= 0 || !mayManage(stream))) {
             return Future.succeededFuture(get(name));
         } else if (created == null) {
-            created = create(name, 0);
+            created = create(name, 0, purposeOf(name));
             pending.put(stream, created);
             created.onComplete(ended -> pending.remove(stream));
         }
@@ -206,6 +206,17 @@ final class Topics {
      * @param partitions 0 for none
      */
     Future<Verdict> create(TopicName name, int partitions) {
+        return create(name, partitions, Map.of());
+    }
+
+    /** Returns the label that lets a topic expire, if the name is one that clients choose for their failures. */
+    private static Map<String, String> purposeOf(TopicName name) {
+        return name.local().endsWith("-RETRY") || name.local().endsWith("-DLQ")
+                ? Map.of(ClientDeclaration.RETRY_TOPIC, "created")
+                : Map.of();
+    }
+
+    private Future<Verdict> create(TopicName name, int partitions, Map<String, String> purpose) {
         if (name.address().queue().equals(SchemaStore.QUEUE)) {
             throw Declined.notAllowed("the name " + SchemaStore.QUEUE + " is reserved: choose another topic");
         }
@@ -227,9 +238,11 @@ final class Topics {
                 // Pulsar's clients count the failures, and have their own dead-letter topics.
                 QueueOption.MAX_DELIVERIES.label(),
                 RabbitArguments.NO_DELIVERY_LIMIT);
-        Map<String, String> labels = partitions == 1
-                ? Map.of(ClientDeclaration.PULSAR_MARK, "created", ClientDeclaration.PULSAR_PARTITIONED, "true")
-                : Map.of(ClientDeclaration.PULSAR_MARK, "created");
+        Map<String, @Nullable String> labels = new HashMap<>(purpose);
+        labels.put(ClientDeclaration.PULSAR_MARK, "created");
+        if (partitions == 1) {
+            labels.put(ClientDeclaration.PULSAR_PARTITIONED, "true");
+        }
         return changes.create(name.address(), new QueueAdmin.Settings(options, labels));
     }
 }

@@ -7,6 +7,7 @@ import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gatewaypulsar.WireClient.Received;
+import io.sluice.protocol.ClientDeclaration;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.OriginSection;
@@ -33,6 +34,23 @@ class ConsumerTest {
 
     private static List<Long> range(long from, long to) {
         return LongStream.range(from, to).boxed().toList();
+    }
+
+    @Test
+    void labelsOnlyTheRetryAndDeadLetterTopicsThatItCreatesForExpiry() {
+        for (String suffix : List.of("-s-RETRY", "-s-DLQ", "-other")) {
+            rig.connect()
+                    .ask(WireClient.producer(each -> each.setTopic(PulsarRig.TOPIC + suffix)), Type.PRODUCER_SUCCESS);
+            var queues = rig.node
+                    .tenants
+                    .tenant(AdapterRig.ACME)
+                    .groups()
+                    .get("pulsar")
+                    .queues();
+            assertThat(queues.get("t" + suffix).labels().containsKey(ClientDeclaration.RETRY_TOPIC))
+                    .as(suffix)
+                    .isEqualTo(!suffix.equals("-other"));
+        }
     }
 
     @Test

@@ -22,6 +22,9 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
     /** Clients wait five seconds for a committed offset. */
     private static final int QUERY_WAIT_MS = 4_000;
 
+    /** A node that lacks a new topic for longer takes no clients. */
+    private static final int TOPIC_KNOWN_WITHIN_MS = 10_000;
+
     /** Serves UPDATE_CONSUMER_OFFSET. */
     Future<Response> update(Command request) {
         GroupChannel channel = commit(request, 0);
@@ -72,7 +75,9 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
                     // This node may not have heard of the topic yet.
                     Topic topic = topics.find(name);
                     if (stored.isPresent()
-                            && (topic == null || topic.id() == stored.get().topicId())) {
+                            && (topic == null
+                                    ? !hasExpired(name, stored.get())
+                                    : topic.id() == stored.get().topicId())) {
                         return Future.succeededFuture(
                                 Response.of("offset", stored.get().offset()));
                     }
@@ -82,6 +87,13 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
                                     .map(place -> place.firstOffset() <= 1 ? zero : none);
                 });
         return link.loop.within(QUERY_WAIT_MS, response);
+    }
+
+    /** Returns whether a missing topic is a deleted retry topic. Its offset would skip messages of the next one. */
+    private boolean hasExpired(String missingTopic, CommittedOffset stored) {
+        return Topics.isRetry(missingTopic)
+                && link.loop.node.directory().isCaughtUp()
+                && link.loop.node.nowMs().getAsLong() - stored.committedMs() > TOPIC_KNOWN_WITHIN_MS;
     }
 
     /** Serves the requests for the first offset, the end, an offset by time, and the time of the first message. */

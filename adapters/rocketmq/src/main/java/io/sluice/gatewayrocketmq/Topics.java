@@ -239,6 +239,10 @@ final class Topics {
 
     private QueueCreation creationOf(String name) {
         QueueAddress address = new QueueAddress(home, queueOf(name));
+        Map<String, @Nullable String> labels = new HashMap<>(Map.of(ClientDeclaration.ROCKETMQ_MARK, "created"));
+        if (isForFailures(name)) {
+            labels.put(ClientDeclaration.RETRY_TOPIC, "created");
+        }
         QueueAdmin.Settings settings = new QueueAdmin.Settings(
                 Map.of(
                         QueueOption.FORM.label(),
@@ -251,7 +255,7 @@ final class Topics {
                         ENDLESS_MESSAGES,
                         QueueOption.MAX_AGE_MS.label(),
                         NEW_RETENTION_MS),
-                Map.of(ClientDeclaration.ROCKETMQ_MARK, "created"));
+                labels);
         return new QueueCreation(link.loop.node.admin(), link.gateway.caller(), address, settings);
     }
 

@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewayrocketmq.wire.RequestCode;
+import io.sluice.protocol.QueueAddress;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.tenantmanager.api.Limits;
 import io.vertx.core.json.JsonArray;
@@ -64,6 +65,16 @@ class ConsumerGroupTest {
         a.begin(RequestCode.UPDATE_CONSUMER_OFFSET, "", "commitOffset=1");
         rig.node.passEverywhere(1_000);
         assertThat(rig.events()).contains("a consumer group could not be stored", "sluice presence delete");
+    }
+
+    @Test
+    void theOffsetInADeletedRetryTopicIsNotGivenToAReturningConsumer() {
+        a.send("again", "topic=%RETRY%g", "reconsumeTimes=1");
+        a.ask(RequestCode.UPDATE_CONSUMER_OFFSET, "", "topic=%RETRY%g", "commitOffset=1");
+        rig.node.admin.delete(null, QueueAddress.of("signed/retry.g"));
+        assertThat(offset(a, "topic=%RETRY%g")).as("the topic may be new").isEqualTo("1");
+        rig.nowMs += 60_000;
+        assertThat(offset(a, "topic=%RETRY%g")).isEqualTo("0");
     }
 
     @Test

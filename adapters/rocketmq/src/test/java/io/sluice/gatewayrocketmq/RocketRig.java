@@ -53,6 +53,8 @@ final class RocketRig {
     /** Only the nodes 0 to 2 exist. */
     String coordinator = "1";
 
+    long nowMs = AdapterRig.NOW_MS;
+
     private final Map<String, Function<Buffer, Future<Buffer>>> handlers = new HashMap<>();
     private final List<LoopProtocol> loops = new ArrayList<>();
 
@@ -61,11 +63,7 @@ final class RocketRig {
         node.admin.makeQueue(STREAM, Map.of("form", "stream", "partitions", 2L));
         for (String id : List.of("0", "1", "2")) {
             loops.add(new RocketProtocol(
-                            List.of(new Endpoint.Tcp(0)),
-                            node.tenants,
-                            node.admin,
-                            new Cluster(id),
-                            () -> AdapterRig.NOW_MS)
+                            List.of(new Endpoint.Tcp(0)), node.tenants, node.admin, new Cluster(id), () -> nowMs)
                     .open(node.loop));
         }
     }

@@ -113,6 +113,10 @@ public record ShardQuestion<Q extends Record, A extends Record>(
     public static final ShardQuestion<UsePage.Query, UsePage> USE =
             new ShardQuestion<>(60, UsePage.Query.class, UsePage.class, "use-page", Retry.BRIEF);
 
+    /** The queues that may expire. From format version 7 on. */
+    public static final ShardQuestion<IdleQueues.Query, IdleQueues> IDLE_QUEUES =
+            new ShardQuestion<>(63, IdleQueues.Query.class, IdleQueues.class, "idle-queues", Retry.NEVER);
+
     /** Kafka's transactions in a home group. From format version 5 on. */
     public static final ShardQuestion<TransactionPage.Query, TransactionPage> TRANSACTIONS = new ShardQuestion<>(
             61, TransactionPage.Query.class, TransactionPage.class, "transaction-page", Retry.BRIEF);

@@ -2,6 +2,7 @@ package io.sluice.queuegroups.shard;
 
 import io.sluice.config.ShardNumbers;
 import io.sluice.protocol.ErrorCode;
+import io.sluice.queuegroups.api.IdleQueues;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.PeekedMessages;
 import io.sluice.queuegroups.api.QueueDetails;
@@ -65,6 +66,7 @@ final class ShardResponses {
                 query -> leader.ask(machine -> machine.outboxes().prospect(query, leader.term(), nowMs(machine))));
         RecentReaders recent = readers.streams.recent();
         add(ShardQuestion.USE, query -> use(query).compose(found -> recent.complete(found, leader.ledMs())));
+        add(ShardQuestion.IDLE_QUEUES, query -> idleQueues(query, recent, leader.ledMs()));
         add(ShardQuestion.USAGE, this::usage);
         add(
                 ShardQuestion.TRANSACTIONS,
@@ -239,6 +241,11 @@ final class ShardResponses {
 
     private Future<UsePage> use(UsePage.Query query) {
         return ofGroup(query.groupId(), machine -> machine.groups().use(query, nowMs(machine)));
+    }
+
+    private Future<IdleQueues> idleQueues(IdleQueues.Query query, RecentReaders recent, long ledMs) {
+        return ofGroup(query.groupId(), machine -> machine.groups().idleQueues(query, nowMs(machine)))
+                .map(idle -> new IdleQueues(recent.unread(idle, query.idleMs(), ledMs)));
     }
 
     /** @param look returns null if the group is not in this shard */

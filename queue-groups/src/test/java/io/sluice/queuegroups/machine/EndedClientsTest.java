@@ -16,11 +16,14 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.IdleQueues;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.api.command.ChangeSessionStateCommand;
 import io.sluice.queuegroups.api.command.ClaimCommand;
 import io.sluice.queuegroups.api.command.CloseProducerCommand;
+import io.sluice.queuegroups.api.command.CountReadsCommand;
+import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.queuegroups.api.command.DefineGroupCommand;
 import io.sluice.queuegroups.api.command.DefineQueueCommand;
 import io.sluice.queuegroups.api.command.EvictProducersCommand;
@@ -120,6 +123,53 @@ class EndedClientsTest {
         assertThat(evictions().recordBytes()).isPositive();
         h.tick(DAY_MS);
         assertThat(evictions().recordBytes()).isZero();
+    }
+
+    /** Returns whether the queue was closed for its expiry after a day without use. The query must agree. */
+    private boolean closeIfIdle(long queueId) {
+        List<Long> idle = h.machine.groups().idleQueues(new IdleQueues.Query(GROUP, List.of(queueId), DAY_MS), h.nowMs);
+        List<Sent> sent = h.apply(DeclareCommand.expiry("q" + queueId, DAY_MS).forGroup(TENANT, GROUP));
+        boolean closed = only(sent, ShardEvent.Failed.class).isEmpty();
+        assertThat(idle).hasSize(closed ? 1 : 0);
+        return closed;
+    }
+
+    @Test
+    void anIdleStreamIsClosedOnlyWithoutMessagesAndUseAndThenConfirmsNothing() {
+        h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "stream", "maxAgeMs", 2 * DAY_MS)));
+        h.apply(publish(1, h.openProducer(1), 1, false, TOPIC, plain(1, 1)));
+        h.tick(DAY_MS + 1);
+        assertThat(closeIfIdle(TOPIC)).as("with a message").isFalse();
+        h.apply(new CountReadsCommand(TOPIC, 1, 1).forGroup(TENANT, GROUP));
+        h.tick(DAY_MS / 2);
+        h.apply(new CountReadsCommand(TOPIC, 1, 1).forGroup(TENANT, GROUP));
+        h.tick(DAY_MS - 1);
+        assertThat(h.stats(TOPIC).ready()).isZero();
+        assertThat(closeIfIdle(TOPIC)).as("after a read").isFalse();
+        h.tick(1);
+        assertThat(closeIfIdle(TOPIC)).isTrue();
+
+        h.restart();
+        h.tick(59_000);
+        assertThat(only(
+                        h.apply(publish(2, h.openProducer(2), 1, false, TOPIC, plain(2, 1))),
+                        ShardEvent.Confirmed.class))
+                .isEmpty();
+        h.tick(1_000);
+        assertThat(only(
+                        h.apply(publish(3, h.openProducer(3), 1, false, TOPIC, plain(3, 1))),
+                        ShardEvent.Confirmed.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void aConsumerOrADurableSubscriptionKeepsAnIdleStream() {
+        h.queue(TOPIC, QueueOptions.DEFAULT.with(Map.of("form", "stream")));
+        h.apply(h.subscribe(2, QUEUE, 1));
+        subscribeAndLeave(new SubscriptionSpec("old", "", true));
+        h.tick(2 * DAY_MS);
+        assertThat(closeIfIdle(QUEUE)).isFalse();
+        assertThat(closeIfIdle(TOPIC)).isFalse();
     }
 
     private void expire(ClientExpiry expiry) {

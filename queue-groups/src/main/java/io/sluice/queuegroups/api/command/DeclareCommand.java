@@ -3,8 +3,10 @@ package io.sluice.queuegroups.api.command;
 import io.sluice.protocol.DeclareAction;
 import io.sluice.protocol.LocalQueueSpec;
 import io.sluice.protocol.Names;
+import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.frame.Declare;
 import io.sluice.queuegroups.api.CommandType;
+import io.sluice.queuegroups.api.IdleQueues;
 
 /**
  * Inspects, purges or deletes a queue by its name, or creates a temporary queue. The response is {@code Declared} or
@@ -27,6 +29,12 @@ public record DeclareCommand(
         int room,
         LocalQueueSpec spec)
         implements Payload {
+    /** Closes a defined queue for its deletion if it is {@linkplain IdleQueues idle}. Only the node sends this. */
+    public static DeclareCommand expiry(String name, long idleMs) {
+        LocalQueueSpec spec = new LocalQueueSpec(false, false, idleMs, QueueOptions.DEFAULT, "");
+        return new DeclareCommand(DeclareAction.DELETE, name, 0, true, 0, 0, spec);
+    }
+
     public static DeclareCommand deletion(String name) {
         return new DeclareCommand(DeclareAction.DELETE, name, 0, true, 0, 0, LocalQueueSpec.NONE);
     }

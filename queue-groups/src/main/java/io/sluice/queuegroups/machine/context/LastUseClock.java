@@ -43,8 +43,19 @@ public record LastUseClock(ShardContext shard, IdleClock idleClock) {
                     !shard.has(FormatFeature.LAST_USE) || nowMs - shard.useRecordedSinceMs() < UsePage.WINDOW_MS;
             return lastUseMs == UNRECORDED && isRecordShort ? UsePage.UNKNOWN : UsePage.UNUSED;
         }
-        long idleMs = Math.max(0, idleClock.nowMs() - lastUseMs + (idleClock.isStopped() ? 0 : nowMs - shard.nowMs()));
+        long idleMs = sinceMs(lastUseMs, nowMs);
         return idleMs < UsePage.WINDOW_MS ? idleMs : UsePage.UNUSED;
+    }
+
+    /** Returns whether the object has had no use for that long, which may exceed {@link UsePage#WINDOW_MS}. */
+    public boolean isUnusedFor(long durationMs, long lastUseMs, long nowMs) {
+        return lastUseMs == NEVER
+                || (lastUseMs == UNRECORDED ? nowMs - shard.useRecordedSinceMs() : sinceMs(lastUseMs, nowMs))
+                        >= durationMs;
+    }
+
+    private long sinceMs(long lastUseMs, long nowMs) {
+        return Math.max(0, idleClock.nowMs() - lastUseMs + (idleClock.isStopped() ? 0 : nowMs - shard.nowMs()));
     }
 
     public static void write(StateWriter out, long lastUseMs) {

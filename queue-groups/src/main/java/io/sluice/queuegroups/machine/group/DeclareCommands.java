@@ -16,6 +16,7 @@ import io.sluice.queuegroups.machine.context.ClientKey;
 import io.sluice.queuegroups.machine.context.GroupContext;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.entry.CommandReader;
+import io.sluice.queuegroups.machine.queue.NamedSubscriptions;
 import io.sluice.queuegroups.machine.queue.Queue;
 import io.sluice.queuegroups.machine.queue.QueueUsage;
 import io.sluice.queuegroups.machine.queue.Queues;
@@ -85,6 +86,8 @@ final class DeclareCommands {
                     new ShardEvent.Declared(command.sender(), false, temporary, recordedCount, 0, LocalQueueSpec.NONE));
         } else if (queue == null && shouldCreate(declare)) {
             create(command, declare, declare.spec().exclusive() ? sessionStates.idOf(sessionState) : 0);
+        } else if (queue != null && isExpiry(command, declare)) {
+            closeIfIdle(command, queue, declare.spec().idleMs());
         } else if (queue == null || isInternal(command) && !isTemporary(queue)) {
             context.fail(command, ErrorCode.NOT_FOUND, "there is no queue " + declare.name());
         } else if (lock != null) {
@@ -113,6 +116,43 @@ final class DeclareCommands {
                     .chargeAndCheckIdleTime(declare.name(), declare.spec().options());
         }
         return declare.action() == DeclareAction.MAKE;
+    }
+
+    /** Whether the command is a {@link DeclareCommand#expiry}. */
+    private boolean isExpiry(CommandReader command, DeclareCommand declare) {
+        return isInternal(command)
+                && declare.action() == DeclareAction.DELETE
+                && declare.spec().idleMs() > 0
+                && context.shard().has(FormatFeature.CLIENT_EXPIRY);
+    }
+
+    private void closeIfIdle(CommandReader command, Queue queue, long idleMs) {
+        if (isIdle(queue, idleMs, context.nowMs())
+                && findDeadLetterSource(queue.definition().queueId()) == null) {
+            queues.inboxes().closeForExpiry(queue.definition().queueId());
+            respond(command, queue, false);
+        } else {
+            context.fail(
+                    command,
+                    ErrorCode.ALREADY_EXISTS,
+                    "queue " + queue.definition().name() + " is in use");
+        }
+    }
+
+    /**
+     * Returns whether a defined queue without partitions has no message, no consumer, and no use for that long. It must
+     * have no subscription either, whose client could miss the first messages of a new queue.
+     */
+    boolean isIdle(Queue queue, long idleMs, long nowMs) {
+        NamedSubscriptions named = queue.namedSubscriptions();
+        QueueStats stats = queue.stats();
+        return !isTemporary(queue)
+                && queue.definition().partitions() <= 1
+                && (named == null || named.topicSubscriptions().nextById(-1) == null)
+                && stats.consumers() == 0
+                && waitingCount(queue, stats) + stats.unacked() + stats.bytes() == 0
+                && !hasMessagesInOutboxes(queue.definition())
+                && context.lastUseClock().isUnusedFor(idleMs, queue.totals().lastUseMs(), nowMs);
     }
 
     /** Whether the node itself sent the command, as opposed to a client. */

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.ConsumerGroupPage;
 import io.sluice.queuegroups.api.DurablePage;
 import io.sluice.queuegroups.api.ExchangeRates;
 import io.sluice.queuegroups.api.ExpiryPage;
+import io.sluice.queuegroups.api.IdleQueues;
 import io.sluice.queuegroups.api.LinkCursor;
 import io.sluice.queuegroups.api.LocalsPage;
 import io.sluice.queuegroups.api.MatchSurvey;
@@ -122,6 +123,20 @@ public final class GroupQueries {
     public @Nullable UsePage use(UsePage.Query query, long nowMs) {
         GroupMachine group = groups.find(query.groupId());
         return group == null || group.movedAway() ? null : new UsePages(group, nowMs).page(query);
+    }
+
+    /** Returns the idle ones among the query's queues, or null if the group is not in this shard. */
+    public @Nullable List<Long> idleQueues(IdleQueues.Query query, long nowMs) {
+        GroupMachine group = groups.find(query.groupId());
+        if (group == null || group.movedAway()) {
+            return null;
+        }
+        return query.queueIds().stream()
+                .filter(queueId -> {
+                    Queue queue = group.queues().find(queueId);
+                    return queue != null && group.handlers().declarations().isIdle(queue, query.idleMs(), nowMs);
+                })
+                .toList();
     }
 
     /** Returns a page about the overdue messages in the group's queues, which is empty if the group does not exist. */

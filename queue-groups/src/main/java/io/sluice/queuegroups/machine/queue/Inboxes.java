@@ -39,6 +39,8 @@ public final class Inboxes {
     private static final int ANY_FLAGS = 0xFFFF;
     private static final long DELETION_TIMEOUT_MS = 5_000;
 
+    private static final long EXPIRY_TIMEOUT_MS = 60_000;
+
     private final GroupContext context;
     private final Queues queues;
     private final StateMap<Inbox> inboxes = new StateMap<>();
@@ -301,7 +303,16 @@ public final class Inboxes {
      * For dead letters and redriven messages from another queue of the group, see {@link #refusesMovedMessages}.
      */
     public void closeForDeletion(long queueId) {
-        deletions.put(queueId, new Deletion(queueId, context.nowMs() + DELETION_TIMEOUT_MS));
+        close(queueId, DELETION_TIMEOUT_MS);
+    }
+
+    /** As {@link #closeForDeletion}, but for long enough to outlast a failover of the control shard. */
+    public void closeForExpiry(long queueId) {
+        close(queueId, EXPIRY_TIMEOUT_MS);
+    }
+
+    private void close(long queueId, long timeoutMs) {
+        deletions.put(queueId, new Deletion(queueId, context.nowMs() + timeoutMs));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.sluice.queuegroups.api.StreamRead;
 import io.sluice.queuegroups.api.UsePage;
 import io.vertx.core.Future;
 import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
+import java.util.List;
 
 /**
  * Records when each stream was last read by offset, since a reader that finds nothing new leaves no trace in the log.
@@ -50,6 +51,15 @@ public final class RecentReaders {
                         .filter(row -> !row.isUnused())
                         .toList(),
                 found.nextId()));
+    }
+
+    /** Returns the streams that no reader has requested for that long, as far as this leader remembers. */
+    public List<Long> unread(List<Long> queueIds, long idleMs, long ledMs) {
+        return queueIds.stream()
+                .filter((Long id) -> askedMs.containsKey(id.longValue())
+                        ? host.nowMs() - askedMs.get(id.longValue()) >= Math.max(idleMs, FOUND_WITHIN_MS)
+                        : ledMs >= Math.max(FOUND_WITHIN_MS, Math.min(idleMs, UsePage.WINDOW_MS)))
+                .toList();
     }
 
     private UsePage.Row withReaders(UsePage.Row row) {
