@@ -44,6 +44,7 @@ final class ChangeDoorTest {
             "EXPIRY",
             "EXPORT",
             "HOME_POLICIES",
+            "IDLE_QUEUES",
             "LINKED_STREAMS",
             "LINK_CURSOR",
             "LOCALS",
@@ -76,6 +77,9 @@ final class ChangeDoorTest {
     private static final Set<String> UPKEEP =
             Set.of("ControlService", "ReplicaUpkeep", "TenantManager", "TenantTransfers", "UsageArchive");
 
+    /** They change shards as the nodes decide by themselves. */
+    private static final Set<String> SHARD_UPKEEP = Set.of("RetryTopicExpiry");
+
     private static final List<ArchRule> RULES = List.of(
             only(
                     Set.of("ChangeRequests", "ControlService"),
@@ -83,7 +87,7 @@ final class ChangeDoorTest {
                     calls(ControlService.class, "propose"::equals)),
             only(UPKEEP, "log without a request", calls(ControlService.class, "proposeOwn"::equals)),
             only(
-                    union(MAKERS_OF_ORDERS, FOLLOWERS_OF_THE_LOG),
+                    union(union(MAKERS_OF_ORDERS, FOLLOWERS_OF_THE_LOG), SHARD_UPKEEP),
                     "change a shard",
                     calls(DataShards.class, name -> !READERS.contains(name))),
             only(
