@@ -126,7 +126,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         this.available = new AvailableMessages(undelivered, subscription);
         this.limits = new WorkQueueLimits(totals, available, subscription);
         this.redrive = new Redrive(context, totals, available, deadLetters);
-        this.background = new BackgroundWork(context, totals, undelivered, subscription, limits, redrive, deadLetters);
+        this.background = new BackgroundWork(context, undelivered, subscription, limits, redrive, deadLetters);
         this.intake = new WorkQueueIntake(context, totals, undelivered, subscription, limits, background);
         totals.onDeadLetter((run, reason) -> deadLetters.addToExchangeOutbox(definition(), run, reason));
     }

@@ -60,14 +60,13 @@ public final class BackgroundWork {
 
     public BackgroundWork(
             GroupContext context,
-            QueueTotals totals,
             UndeliveredMessages undelivered,
             Subscription subscription,
             WorkQueueLimits limits,
             Redrive redrive,
             DeadLetters deadLetters) {
         this.context = context;
-        this.totals = totals;
+        this.totals = undelivered.totals();
         this.undelivered = undelivered;
         this.subscription = subscription;
         this.limits = limits;

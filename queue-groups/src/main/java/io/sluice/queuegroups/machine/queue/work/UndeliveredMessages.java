@@ -329,6 +329,10 @@ public final class UndeliveredMessages {
         return headerSorting == null ? Run.NEVER : headerSorting.nextDueMs();
     }
 
+    QueueTotals totals() {
+        return totals;
+    }
+
     /** Returns whether ready messages are consolidated. */
     boolean hasPagedRuns() {
         return lanes == null ? list.hasPagedRuns() : lanes.hasPagedRuns();
