@@ -10,6 +10,7 @@ import io.sluice.gatewaykafka.brokers.Brokers;
 import io.sluice.queuegroups.api.CommandType;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.EvictProducersCommand;
+import io.sluice.testsupport.Sleep;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -127,7 +128,7 @@ class EvictedProducerTest extends ProduceFixture {
                             .readBytes(each.getKey(), each.getValue().in.readableBytes());
                 }
             }
-            Thread.sleep(1);
+            Sleep.ms(1, "the client's thread needs the core");
         }
     }
 
