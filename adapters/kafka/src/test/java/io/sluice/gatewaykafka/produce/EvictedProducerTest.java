@@ -63,8 +63,8 @@ class EvictedProducerTest extends ProduceFixture {
             KafkaProducer<String, String> producer = producer(port);
             try {
                 // The first call blocks until the client has the metadata.
-                var first = CompletableFuture.supplyAsync(() -> publish(producer));
-                relayUntil(server, () -> first.isDone() && first.join().isDone());
+                var first = CompletableFuture.supplyAsync(() -> List.of(publish(producer)));
+                relayUntil(server, () -> first.isDone() && first.join().get(0).isDone());
                 losesResponses = true;
                 List<Future<RecordMetadata>> inFlight = List.of(publish(producer), publish(producer));
                 relayUntil(server, () -> rig.node.shards.count(CommandType.PUBLISH) == 3);

@@ -57,8 +57,8 @@ class AbsentSessionLimitsTest {
                 Map.of("form", "topic", "keySyntax", "mqtt", "overflow", "drop-oldest", "absentSessions", "bound"));
         shard.send(new DefineQueueCommand(3, TOPIC, 0, "topics", options).forGroup(TENANT, GROUP));
         for (int id = 1; id <= SESSION_COUNT; id++) {
-            long session = 100 + id;
-            long consumer = 1_000 + id;
+            long session = 100L + id;
+            long consumer = 1_000L + id;
             var spec = new SubscriptionSpec(SessionEntries.subscription(id), "", true).withPresence(session);
             var claim = new ClaimCommand("d" + id, "key", ClaimMode.RESUME, 1L << 40, 0, 0, ByteBuffer.allocate(0));
             shard.send(
