@@ -126,7 +126,7 @@ record PublishIntake(GroupContext context, Queues queues) {
             } else if (queue.definition().isState()) {
                 // A full state queue may still accept updates of other message keys, so the loop continues.
                 queue.countFullRejection();
-                outcomes.rejectNext(ErrorCode.QUOTA_EXCEEDED, fullMessage(queue.definition()));
+                outcomes.rejectNext(ErrorCode.QUOTA_EXCEEDED, fullMessage(queue));
             } else {
                 rejectAsFull(queue, singles.size() - i, 1, outcomes);
                 break;
@@ -174,8 +174,7 @@ record PublishIntake(GroupContext context, Queues queues) {
     void rejectAsFull(Queue queue, int count, long neededIds, PublishOutcomes outcomes) {
         if (queues.deduplication().tryFreeIdCapacity(queue, neededIds)) {
             queue.countFullRejection();
-            String waiting = queues.claims().isClaimed(queue) ? "; confirmed messages wait for its room" : "";
-            outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, fullMessage(queue.definition()) + waiting);
+            outcomes.reject(count, ErrorCode.QUOTA_EXCEEDED, fullMessage(queue));
         } else {
             outcomes.reject(
                     count,
@@ -185,6 +184,11 @@ record PublishIntake(GroupContext context, Queues queues) {
                             + "): publish more slowly, or lower dedupeWindowMs of"
                             + " queue " + queue.definition().name());
         }
+    }
+
+    private String fullMessage(Queue queue) {
+        return fullMessage(queue.definition())
+                + (queues.claims().isClaimed(queue) ? "; confirmed messages wait for its room" : "");
     }
 
     static String fullMessage(QueueDefinition definition) {
