@@ -34,8 +34,10 @@ class TenantsPageIT {
         browser.sees("51–51 of 51");
         assertThat(browser.first("tbody a").getText()).isEqualTo("zone-1");
         browser.go("history?find=viewer");
+        // The page of tenants shows that name too.
+        browser.sees("What people changed");
         browser.sees("zone-1");
-        assertThat(browser.first("tbody td:nth-child(2)").getText()).isEqualTo("–");
+        browser.seesFirst("tbody td:nth-child(2)", "–");
         browser.go("history?find=zone-51");
         browser.click("zone-51");
         browser.sees("Stored");
