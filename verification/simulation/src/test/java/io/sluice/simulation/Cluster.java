@@ -217,7 +217,7 @@ final class Cluster {
         return stopped;
     }
 
-    /** Whether clients have also stopped asking for messages and offsets. Consumers and readers by offset still wait. */
+    /** Whether clients have also stopped their pull receives and offset searches. Other readers still wait. */
     boolean isResting() {
         return resting;
     }

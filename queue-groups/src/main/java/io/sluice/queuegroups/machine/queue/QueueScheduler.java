@@ -104,7 +104,7 @@ public final class QueueScheduler {
         if (!sleeping.isEmpty() && (!unchanged || queues.inboxes().anyClosed())) {
             for (long queueId : sleeping.toLongArray()) {
                 if (byId.find(queueId) instanceof WorkQueue work) {
-                    work.runningRedrive().wake();
+                    work.redrive().wake();
                     touch(work);
                 }
             }
@@ -113,7 +113,7 @@ public final class QueueScheduler {
     }
 
     private static boolean sleeps(Queue queue) {
-        return queue instanceof WorkQueue work && work.runningRedrive().isAsleep();
+        return queue instanceof WorkQueue work && work.redrive().isAsleep();
     }
 
     /**

@@ -133,7 +133,7 @@ public final class RoomClaims {
         return newRuns;
     }
 
-    /** Starts the time of the claims that now have room, and removes those that have lapsed or whose messages are gone. */
+    /** Starts the timeout of each claim that now has room. Removes lapsed claims, and those of purged outboxes. */
     void update(Queue queue) {
         if (!isClaimed(queue)) {
             return;

@@ -271,7 +271,7 @@ public final class WorkQueue implements Queue, WorkBacklog, RedriveTarget {
         undelivered.adoptRedriven(run);
     }
 
-    Redrive runningRedrive() {
+    Redrive redrive() {
         return redrive;
     }
 

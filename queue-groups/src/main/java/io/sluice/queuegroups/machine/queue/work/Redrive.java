@@ -175,7 +175,7 @@ public final class Redrive {
         }
     }
 
-    /** Measures the rate anew if the redrive is far behind it, so that a pause allows no burst afterwards. */
+    /** Restarts the measurement of the rate if the redrive is far behind, so that no burst follows a pause. */
     void restartRateIfBehind() {
         if (perSecond > 0 && nextAllowedMs() + FULL_PAUSE_MS < context.nowMs()) {
             rateFromMs = context.nowMs();
