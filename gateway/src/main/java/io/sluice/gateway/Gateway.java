@@ -10,7 +10,7 @@ import io.sluice.gateway.binary.BinaryProtocol;
 import io.sluice.gateway.json.JsonProtocol;
 import io.sluice.gateway.link.SocketLimits;
 import io.sluice.gateway.memory.ClientMemory;
-import io.sluice.gateway.server.GatewayLoop;
+import io.sluice.gateway.server.GatewayVerticle;
 import io.sluice.gateway.server.NewClients;
 import io.sluice.gateway.session.ClientRedirect;
 import io.sluice.gateway.session.node.ClientList;
@@ -65,7 +65,7 @@ public final class Gateway {
     private final NodeServices node;
     private final NewClients newClients;
     private final List<GatewayProtocol> protocols = new ArrayList<>();
-    private final List<GatewayLoop> loops = new ArrayList<>();
+    private final List<GatewayVerticle> verticles = new ArrayList<>();
     private final List<String> deployments = new ArrayList<>();
     private AutoCloseable listening = () -> {};
 
@@ -154,9 +154,9 @@ public final class Gateway {
     }
 
     private Future<String> deploy() {
-        GatewayLoop loop = new GatewayLoop(node, loops.size(), newClients, parts.routes, protocols);
-        loops.add(loop);
-        return parts.vertx.deployVerticle(loop).onSuccess(deployments::add);
+        GatewayVerticle verticle = new GatewayVerticle(node, verticles.size(), newClients, parts.routes, protocols);
+        verticles.add(verticle);
+        return parts.vertx.deployVerticle(verticle).onSuccess(deployments::add);
     }
 
     private Gateway listen() {
@@ -165,7 +165,7 @@ public final class Gateway {
     }
 
     private void changed(TenantChange change) {
-        loops.forEach(loop -> loop.changed(change));
+        verticles.forEach(verticle -> verticle.changed(change));
         if (change instanceof TenantChange.Deleted) {
             node.meters().uncacheTenant(change.tenantId());
             node.tracer().forget(change.tenantId());
@@ -174,11 +174,11 @@ public final class Gateway {
 
     /** New connections get this certificate; those that are open stay. Only where TLS is on. */
     public Future<?> useCertificate(KeyCertOptions certificate) {
-        return onAllLoops(loop -> loop.useCertificate(certificate));
+        return onAllVerticles(verticle -> verticle.useCertificate(certificate));
     }
 
-    private CompositeFuture onAllLoops(Function<GatewayLoop, Future<?>> task) {
-        return Future.all(loops.stream().map(task).toList());
+    private CompositeFuture onAllVerticles(Function<GatewayVerticle, Future<?>> task) {
+        return Future.all(verticles.stream().map(task).toList());
     }
 
     /** Memory for what tenants send over HTTP, out of that of all clients. */
@@ -203,7 +203,7 @@ public final class Gateway {
      */
     public NodeLinks runLinks(Supplier<Set<Integer>> ledShards) {
         LinkBoard board = new LinkBoard(ledShards, parts.meters);
-        loops.forEach(loop -> loop.runLinks(board, parts.meters.events(), loops.size()));
+        verticles.forEach(verticle -> verticle.runLinks(board, parts.meters.events(), verticles.size()));
         return board;
     }
 
@@ -217,17 +217,17 @@ public final class Gateway {
 
     /** Bound port of the binary protocol. */
     public int tcpPort() {
-        return loops.get(0).tcpPort(BinaryProtocol.NAME);
+        return verticles.get(0).tcpPort(BinaryProtocol.NAME);
     }
 
     /** Bound TCP port of a protocol that plugs in; 0 if it has none. */
     public int tcpPort(String protocol) {
-        return loops.get(0).tcpPort(protocol);
+        return verticles.get(0).tcpPort(protocol);
     }
 
     /** Bound port of WebSocket and HTTP. */
     public int httpPort() {
-        return loops.get(0).httpPort();
+        return verticles.get(0).httpPort();
     }
 
     /**
@@ -240,12 +240,12 @@ public final class Gateway {
      */
     public void turnAway(String reason, List<String> others, boolean othersServe) {
         Dismissal away = new Dismissal(ErrorCode.UNAVAILABLE, reason, others);
-        loops.forEach(loop -> loop.divert(diversion -> diversion.begin(away, othersServe)));
+        verticles.forEach(verticle -> verticle.divert(diversion -> diversion.begin(away, othersServe)));
     }
 
     /** Ends {@link #turnAway}. */
     public void serveAgain() {
-        loops.forEach(loop -> loop.divert(ClientRedirect::end));
+        verticles.forEach(verticle -> verticle.divert(ClientRedirect::end));
     }
 
     /**
@@ -256,15 +256,15 @@ public final class Gateway {
      */
     public Future<Void> drain(long waitMs) {
         Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
-        return onAllLoops(loop -> loop.drain(reason, waitMs + STORE_MS + CLOSE_MS))
-                .compose(all -> untilNone(GatewayLoop::connectionCount, waitMs))
-                .compose(nothing -> untilNone(GatewayLoop::storingCount, STORE_MS))
-                .compose(nothing -> onAllLoops(loop -> loop.dismiss(reason)))
-                .compose(all -> untilNone(GatewayLoop::connectionCount, CLOSE_MS));
+        return onAllVerticles(verticle -> verticle.drain(reason, waitMs + STORE_MS + CLOSE_MS))
+                .compose(all -> untilNone(GatewayVerticle::connectionCount, waitMs))
+                .compose(nothing -> untilNone(GatewayVerticle::storingCount, STORE_MS))
+                .compose(nothing -> onAllVerticles(verticle -> verticle.dismiss(reason)))
+                .compose(all -> untilNone(GatewayVerticle::connectionCount, CLOSE_MS));
     }
 
-    private Future<Void> untilNone(Function<GatewayLoop, Future<?>> count, long waitMs) {
-        return onAllLoops(count).compose(all -> {
+    private Future<Void> untilNone(Function<GatewayVerticle, Future<?>> count, long waitMs) {
+        return onAllVerticles(count).compose(all -> {
             int left = all.<Integer>list().stream().mapToInt(Integer::intValue).sum();
             return left == 0 || waitMs <= 0
                     ? Future.succeededFuture()

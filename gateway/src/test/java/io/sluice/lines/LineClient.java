@@ -2,10 +2,10 @@ package io.sluice.lines;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
@@ -24,13 +24,13 @@ import io.sluice.tenantmanager.api.Credential;
 import java.nio.charset.StandardCharsets;
 
 /** One client with a socket of its own. */
-final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Callbacks {
+final class LineClient implements ClientLink, WireReceiver, BufferedPublishers.Callbacks {
     private static final int SILENCE_MS = 60_000;
-    private static final HeldPublishers.Bounds HELD = HeldPublishers.Bounds.ofBytes(10_000);
+    private static final BufferedPublishers.Bounds HELD = BufferedPublishers.Bounds.ofBytes(10_000);
 
     private final Wire wire;
     private final ClientConnection connection;
-    private final HeldPublishers publishers;
+    private final BufferedPublishers publishers;
     private final StringBuilder line = new StringBuilder();
 
     LineClient(Wire wire, LoopServices services) {
@@ -64,7 +64,7 @@ final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Callb
                 publishers.publish(
                         QueueAddress.of(words[1]),
                         "",
-                        new HeldPublish(
+                        new BufferedPublish(
                                 words[2],
                                 QueueAddress.of(words[1]).queue(),
                                 0,
@@ -115,12 +115,12 @@ final class LineClient implements ClientLink, WireReceiver, HeldPublishers.Callb
     }
 
     @Override
-    public void confirmed(HeldPublish publish) {
+    public void confirmed(BufferedPublish publish) {
         write("stored " + publish.id());
     }
 
     @Override
-    public void rejected(HeldPublish publish, Refusal refusal) {
+    public void rejected(BufferedPublish publish, Refusal refusal) {
         write("rejected " + publish.id() + " " + refusal.code);
     }
 

@@ -1,15 +1,15 @@
 package io.sluice.lines;
 
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
+import io.sluice.gateway.spi.LoopTurn;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
-import io.sluice.gateway.spi.Turn;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.QueueAddress;
@@ -17,15 +17,15 @@ import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.http.HttpServerRequest;
 
 /** One HTTP request, with a connection that has no socket of its own. */
-final class LineRequest implements ClientLink, HeldPublishers.Callbacks {
-    private static final HeldPublishers.Bounds HELD = HeldPublishers.Bounds.ofBytes(10_000);
+final class LineRequest implements ClientLink, BufferedPublishers.Callbacks {
+    private static final BufferedPublishers.Bounds HELD = BufferedPublishers.Bounds.ofBytes(10_000);
 
     private final HttpServerRequest request;
     private final String text;
-    private final Turn turn;
+    private final LoopTurn turn;
     private final Peer peer;
     private final ClientConnection connection;
-    private final HeldPublishers publishers;
+    private final BufferedPublishers publishers;
 
     LineRequest(HttpServerRequest request, String text, LoopServices services) {
         this.request = request;
@@ -49,7 +49,8 @@ final class LineRequest implements ClientLink, HeldPublishers.Callbacks {
     public void loggedIn(Welcome welcome) {
         QueueAddress queue = QueueAddress.of(request.getParam("queue"));
         Message message = Message.of(text);
-        publishers.publish(queue, "", new HeldPublish(null, queue.queue(), 0, false, MessageWriter.toBuffer(message)));
+        publishers.publish(
+                queue, "", new BufferedPublish(null, queue.queue(), 0, false, MessageWriter.toBuffer(message)));
     }
 
     @Override
@@ -58,13 +59,13 @@ final class LineRequest implements ClientLink, HeldPublishers.Callbacks {
     }
 
     @Override
-    public void confirmed(HeldPublish publish) {
+    public void confirmed(BufferedPublish publish) {
         answer(200, "stored");
         turn.atEnd(connection::closed);
     }
 
     @Override
-    public void rejected(HeldPublish publish, Refusal refusal) {
+    public void rejected(BufferedPublish publish, Refusal refusal) {
         answer(400, refusal.code.name());
         turn.atEnd(connection::closed);
     }

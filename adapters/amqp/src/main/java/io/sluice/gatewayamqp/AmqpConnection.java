@@ -2,7 +2,7 @@ package io.sluice.gatewayamqp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
@@ -11,7 +11,7 @@ import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.gatewayamqp.wire.AmqpFault;
 import io.sluice.gatewayamqp.wire.AmqpWriter;
 import io.sluice.gatewayamqp.wire.TypeCodec;
@@ -29,7 +29,7 @@ import org.apache.qpid.protonj2.types.transport.Performative;
 import org.jspecify.annotations.Nullable;
 
 /** One client from its protocol header to the end of its socket. Between open and close it has a {@link Container}. */
-final class AmqpConnection extends WiredClient {
+final class AmqpConnection extends SocketAdapterClient {
     static final int IDLE_TIMEOUT_MS = 30_000;
 
     private static final int MAX_OPEN_BYTES = 2 << 20;
@@ -250,7 +250,7 @@ final class AmqpConnection extends WiredClient {
         return container == null ? 0 : container.gatheredBytes;
     }
 
-    void publish(String group, HeldPublish publish) {
+    void publish(String group, BufferedPublish publish) {
         gateway.publisher.publish(group, publish);
         pauseIfFull();
     }

@@ -232,7 +232,7 @@ final class AmqpSession {
         }
         if (next.rest.isReadable()) {
             unfinished = next;
-            connection.wire.holdUnsent(next.rest.capacity());
+            connection.wire.chargeUnsent(next.rest.capacity());
             next.room.handOver();
         } else {
             next.room.sent();
@@ -243,7 +243,7 @@ final class AmqpSession {
         Unfinished taken = unfinished;
         unfinished = null;
         if (taken != null) {
-            connection.wire.holdUnsent(-taken.rest.capacity());
+            connection.wire.chargeUnsent(-taken.rest.capacity());
         }
         return taken;
     }

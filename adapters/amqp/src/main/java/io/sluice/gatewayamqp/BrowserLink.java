@@ -63,7 +63,7 @@ final class BrowserLink implements LinkRole {
                     item.publishedMs(),
                     item.deliveryCount() == 0,
                     item.failureCount());
-            link.connection.wire.holdUnsent(message.heapBytes());
+            link.connection.wire.chargeUnsent(message.heapBytes());
             page.add(message);
         }
         pump();
@@ -71,7 +71,7 @@ final class BrowserLink implements LinkRole {
 
     private LeavingMessage take() {
         LeavingMessage next = page.remove();
-        link.connection.wire.holdUnsent(-next.heapBytes());
+        link.connection.wire.chargeUnsent(-next.heapBytes());
         return next;
     }
 

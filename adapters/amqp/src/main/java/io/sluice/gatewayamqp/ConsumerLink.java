@@ -209,13 +209,13 @@ final class ConsumerLink implements LinkRole, CreditPrefetch.Receiver {
     }
 
     @Override
-    public boolean holdsAny() {
+    public boolean hasBuffered() {
         return !held.isEmpty();
     }
 
     /** Gives the held messages back to the queue, without a failure. */
     @Override
-    public void releaseHeld() {
+    public void releaseBuffered() {
         if (!held.isEmpty()) {
             Delivery<AdapterConsumer> first = held.first();
             first.to().settle(TagOutcome.RELEASE, 0, first.tag(), held.clear());

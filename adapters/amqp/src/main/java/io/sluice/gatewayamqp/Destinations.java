@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp;
 
-import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Operations.DeclareResult;
 import io.sluice.gateway.spi.Operations.SessionStateChange;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.GatewayRequests;
@@ -165,7 +165,7 @@ final class Destinations {
         return maker.make(address, form, labels);
     }
 
-    private Future<QueueFacts> inspect(QueueAddress queue) {
+    private Future<DeclareResult> inspect(QueueAddress queue) {
         return requests.ask(
                 session -> session.declare(DeclareAction.INSPECT, queue.toString(), 0, LocalQueueSpec.NONE));
     }

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp;
 
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterTransaction;
 import io.sluice.gateway.spi.session.TagOutcome;
@@ -46,7 +46,7 @@ final class LocalTransaction {
 
     /** Returns the state of the delivery. */
     DeliveryState publish(FoundQueue to, ByteBuffer message) {
-        gathered.publish(HeldPublish.to(to.queue().toString()), message);
+        gathered.publish(BufferedPublish.to(to.queue().toString()), message);
         if (to.exclusive()) {
             replyQueues.add(to.queue());
         }
@@ -72,7 +72,7 @@ final class LocalTransaction {
             fail(discharge, problem);
             return;
         }
-        List<HeldPublish> sends = gathered.publishes();
+        List<BufferedPublish> sends = gathered.publishes();
         if (sends.isEmpty() && deliveries.isEmpty()) {
             answered(discharge, null);
             return;
@@ -86,7 +86,7 @@ final class LocalTransaction {
 
     private void send(String group, IncomingLink.Arrival discharge) {
         try {
-            HeldPublish all = gathered.toPublish(List.of(), refusal -> {
+            BufferedPublish all = gathered.toPublish(List.of(), refusal -> {
                 if (refusal != null && refusal.code == ErrorCode.NOT_FOUND && !replyQueues.isEmpty()) {
                     sendWithoutLateReplies(group, discharge, refusal);
                 } else {
@@ -131,10 +131,10 @@ final class LocalTransaction {
     private void arrange(String group) {
         gathered.publishes()
                 .replaceAll(each -> each.queue().startsWith(group + "/")
-                        ? HeldPublish.of(
-                                null, HeldPublish.to(each.queue().substring(group.length() + 1)), 0, each.message())
+                        ? BufferedPublish.of(
+                                null, BufferedPublish.to(each.queue().substring(group.length() + 1)), 0, each.message())
                         : each);
-        gathered.publishes().sort(Comparator.comparing(HeldPublish::queue));
+        gathered.publishes().sort(Comparator.comparing(BufferedPublish::queue));
         deliveries.sort(Comparator.<SentDelivery>comparingInt(each -> each.source.granted.handle())
                 .thenComparingLong(each -> each.tag));
         for (SentDelivery each : deliveries) {

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp;
 
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gatewayamqp.message.ArrivedMessage;
 import io.sluice.gatewayamqp.wire.AmqpFault;
@@ -116,7 +116,7 @@ final class MessageRelay {
             arrival.toTemporary = to.queue().queue().startsWith(MappedNames.GENERATED_PREFIX);
             container.connection.publish(
                     to.queue().group(),
-                    HeldPublish.of(arrival, HeldPublish.to(to.queue().queue()), 0, stored));
+                    BufferedPublish.of(arrival, BufferedPublish.to(to.queue().queue()), 0, stored));
         } else {
             arrival.settle(container.transactions.find(arrival.transactionId).publish(to, stored));
         }
@@ -129,7 +129,7 @@ final class MessageRelay {
         message.routeBy(through.key());
         container.connection.publish(
                 container.destinations.group,
-                HeldPublish.of(arrival, through.section(), 0, message.stored(container.idHash)));
+                BufferedPublish.of(arrival, through.section(), 0, message.stored(container.idHash)));
     }
 
     private void reply(IncomingLink.Arrival arrival, String address, ByteBuffer stored) {

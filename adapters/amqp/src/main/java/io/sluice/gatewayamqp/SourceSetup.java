@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp;
 
-import io.sluice.gateway.spi.SubscriptionPlace;
+import io.sluice.gateway.spi.FoundSubscription;
 import io.sluice.gatewayamqp.ConsumerLink.Keeping;
 import io.sluice.gatewayamqp.message.JmsSelector;
 import io.sluice.gatewayamqp.wire.AmqpFault;
@@ -169,7 +169,7 @@ final class SourceSetup {
      * In JMS, another topic or selector replaces a durable subscription that nobody uses. A declared subscription
      * stays, and its shard decides whether it admits the selector.
      */
-    private Future<Void> deleteIfChanged(SubscriptionPlace old, QueueAddress topic) {
+    private Future<Void> deleteIfChanged(FoundSubscription old, QueueAddress topic) {
         if (old.topic().equals(topic)
                 && (old.declared() || Selector.parse(old.where()).equals(Selector.parse(where)))) {
             return Future.succeededFuture();
@@ -190,7 +190,7 @@ final class SourceSetup {
                 .core
                 .ask(session -> session.findSubscription(name(), ""))
                 .compose(found -> {
-                    SubscriptionPlace place = found.orElseThrow(() ->
+                    FoundSubscription place = found.orElseThrow(() ->
                             new AmqpFault(AmqpFault.NOT_FOUND, "there is no durable subscription " + givenName()));
                     granted.setAddress(place.topic().toString());
                     return consume(place.topic(), durable(), Keeping.UNTIL_CLOSED);

@@ -1,8 +1,8 @@
 package io.sluice.gatewayamqp091;
 
+import io.sluice.gateway.spi.Operations.DeclareResult;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
-import io.sluice.gateway.spi.Operations.QueueFacts;
 import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gateway.spi.session.Reservation;
@@ -67,18 +67,18 @@ final class ChannelGets {
     private Future<Long> count(String queue) {
         return Future.<Void>future(due -> session.gateway.atEndOfTurn(due::complete))
                 .compose(due -> session.queues.find(queue))
-                .map(QueueFacts::messages)
+                .map(DeclareResult::messages)
                 .otherwise(0L);
     }
 
     private Future<MethodResponse> writeWhenCounted(
             String queue, Received.Item item, boolean noAck, Future<Long> count) {
         int bytes = item.message().remaining();
-        session.connection.wire.holdUnsent(bytes);
+        session.connection.wire.chargeUnsent(bytes);
         int grownBytes = PlainBodies.grownBytes(item.message(), item.message().position());
         return count.compose(counted -> Reservation.awaitOutput(session.connection.wire, grownBytes, ROOM_WAIT_MS))
                 .compose(room -> {
-                    session.connection.wire.holdUnsent(-bytes);
+                    session.connection.wire.chargeUnsent(-bytes);
                     boolean wanted = !channel.isAbandoned() && !session.connection.isLeaving();
                     if (wanted && room != null) {
                         write(queue, item, noAck, count.result(), room);

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp091;
 
-import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Operations.DeclareResult;
 import io.sluice.gateway.spi.session.TagOutcome;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -93,7 +93,7 @@ final class ChannelMethods {
         boolean passive = flags.at(0);
         String queue = passive ? orLast(name) : name.isEmpty() ? MappedNames.generated() : name;
         lastQueue = queue;
-        Future<QueueFacts> declared = passive || name.startsWith(ReplyNames.PSEUDO_QUEUE)
+        Future<DeclareResult> declared = passive || name.startsWith(ReplyNames.PSEUDO_QUEUE)
                 ? queues.find(queue)
                 : queues.declare(QueueDeclaration.of(queue, name.isEmpty(), flags, arguments)
                         .inVersion(channel.session.host.directory().version()));

@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp091;
 
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gateway.spi.session.Reservation;
@@ -105,7 +105,7 @@ final class ChannelPublishes {
             session.hold(REPLY_BYTES);
             session.outgoingReplies.send(stored, outcome);
         } else {
-            session.publish(HeldPublish.of(outcome, target, 0, stored));
+            session.publish(BufferedPublish.of(outcome, target, 0, stored));
         }
     }
 

@@ -69,13 +69,13 @@ final class DirectReplies {
             ByteBuffer copy = ByteBuffer.allocate(reply.message.remaining());
             waiting.add(new Replied(
                     reply.number(), copy.put(reply.message.duplicate()).flip()));
-            peer.holdUnsent(WAITING_BYTES + copy.capacity());
+            peer.chargeUnsent(WAITING_BYTES + copy.capacity());
         }
     }
 
     private void deliver() {
         while (!waiting.isEmpty() && deliver(waiting.element())) {
-            peer.holdUnsent(-WAITING_BYTES - waiting.remove().message.capacity());
+            peer.chargeUnsent(-WAITING_BYTES - waiting.remove().message.capacity());
         }
     }
 

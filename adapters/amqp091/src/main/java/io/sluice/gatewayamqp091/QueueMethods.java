@@ -1,6 +1,6 @@
 package io.sluice.gatewayamqp091;
 
-import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Operations.DeclareResult;
 import io.sluice.gateway.spi.Operations.SessionStateChange;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.GatewayRequests;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /** Declares, purges and deletes queues for one connection. */
 final class QueueMethods {
-    private static final QueueFacts REPLY_QUEUE = new QueueFacts(false, true, 0, 1, LocalQueueSpec.NONE);
+    private static final DeclareResult REPLY_QUEUE = new DeclareResult(false, true, 0, 1, LocalQueueSpec.NONE);
     private static final int MAX_REMEMBERED = 32;
 
     private final VirtualHost host;
@@ -46,15 +46,15 @@ final class QueueMethods {
         this.replies = replies;
     }
 
-    private Future<QueueFacts> inspect(String queue) {
+    private Future<DeclareResult> inspect(String queue) {
         return ask(DeclareAction.INSPECT, queue, 0, LocalQueueSpec.NONE);
     }
 
-    private Future<QueueFacts> ask(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
+    private Future<DeclareResult> ask(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
         return requests.ask(session -> session.declare(action, host.address(queue), conditions, spec));
     }
 
-    Future<QueueFacts> find(String queue) {
+    Future<DeclareResult> find(String queue) {
         if (queue.startsWith(ReplyNames.PSEUDO_QUEUE)) {
             return replies.mayExist(queue)
                     ? Future.succeededFuture(REPLY_QUEUE)
@@ -63,7 +63,7 @@ final class QueueMethods {
         return host.about(queue, inspect(queue)).onSuccess(now -> remember(queue, now));
     }
 
-    private void remember(String queue, QueueFacts now) {
+    private void remember(String queue, DeclareResult now) {
         countingLocals.remove(queue);
         if (now.local() && VirtualHost.tellsCounts(now.spec().options())) {
             countingLocals.add(queue);
@@ -90,11 +90,11 @@ final class QueueMethods {
                 : host.about(queue, inspect(queue).recover(Refusal.on(ErrorCode.NOT_FOUND, Future::succeededFuture)));
     }
 
-    Future<QueueFacts> declare(QueueDeclaration wanted) {
+    Future<DeclareResult> declare(QueueDeclaration wanted) {
         String queue = wanted.name();
         boolean reserved = queue.startsWith("amq.") && !wanted.serverNamed();
         hasSessionState |= wanted.spec().exclusive();
-        Future<QueueFacts> declared = wanted.isLocal() && !reserved
+        Future<DeclareResult> declared = wanted.isLocal() && !reserved
                 ? ask(DeclareAction.MAKE, queue, 0, wanted.spec())
                 : findOrMakeExpiring(wanted, reserved)
                         .recover(Refusal.on(ErrorCode.NOT_FOUND, () -> define(wanted, reserved)));
@@ -106,7 +106,7 @@ final class QueueMethods {
     /**
      * A policy with {@code expires} makes a new queue local, as {@code x-expires} does. Only the shard knows policies.
      */
-    private Future<QueueFacts> findOrMakeExpiring(QueueDeclaration wanted, boolean reserved) {
+    private Future<DeclareResult> findOrMakeExpiring(QueueDeclaration wanted, boolean reserved) {
         String queue = wanted.name();
         boolean mayBeLocal = !reserved
                 && host.defined(queue) == null
@@ -117,7 +117,7 @@ final class QueueMethods {
                 : inspect(queue);
     }
 
-    private Future<QueueFacts> define(QueueDeclaration wanted, boolean reserved) {
+    private Future<DeclareResult> define(QueueDeclaration wanted, boolean reserved) {
         if (reserved) {
             throw ReplyCode.ACCESS_REFUSED.because(
                     "queue name '" + wanted.name() + "' contains reserved prefix 'amq.*'");
@@ -128,7 +128,7 @@ final class QueueMethods {
                 .compose(made -> inspect(wanted.name()));
     }
 
-    private QueueFacts compared(QueueDeclaration wanted, QueueFacts now) {
+    private DeclareResult compared(QueueDeclaration wanted, DeclareResult now) {
         if (wanted.spec().exclusive() != now.spec().exclusive()) {
             throw host.locked(wanted.name());
         }
@@ -159,7 +159,7 @@ final class QueueMethods {
         int conditions = (flags.at(0) ? DeclareAction.IF_UNUSED : 0) | (ifEmpty ? DeclareAction.IF_EMPTY : 0);
         String address = host.address(queue);
         lastOwned = queue.equals(lastOwned) ? "" : lastOwned;
-        Supplier<Future<QueueFacts>> check = () -> ask(DeclareAction.DELETE, queue, conditions, LocalQueueSpec.NONE);
+        Supplier<Future<DeclareResult>> check = () -> ask(DeclareAction.DELETE, queue, conditions, LocalQueueSpec.NONE);
         // A check keeps the queue empty for a few seconds only, so each attempt has its own.
         Supplier<Future<Verdict>> attempt = () -> (ifEmpty ? check.get() : Future.succeededFuture())
                 .compose(empty -> admin.delete(host.caller(), QueueAddress.of(address)));

@@ -8,7 +8,7 @@ import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.gatewayamqp091.codec.FieldReader;
 import io.sluice.gatewayamqp091.codec.FrameLayout;
 import io.sluice.gatewayamqp091.codec.MethodId;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One client from its protocol header to the end of its socket. It serves channel 0, and the session the others. */
-final class RabbitConnection extends WiredClient {
+final class RabbitConnection extends SocketAdapterClient {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitConnection.class);
     private static final LinkTraits TRAITS = LinkTraits.of(RabbitProtocol.NAME, Trait.CLOSES_WHEN_SENT_AWAY)
             .withHeap(2_500, 700, 0)

@@ -2,7 +2,7 @@ package io.sluice.gatewayamqp091;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.config.OverdraftPurpose;
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.session.AdapterSession;
 import io.sluice.gateway.spi.session.GatewayRequests;
 import io.sluice.gatewayamqp091.codec.FieldReader;
@@ -87,7 +87,7 @@ final class RabbitSession {
         unwritten.remove(channel.consumers);
     }
 
-    void publish(HeldPublish publish) {
+    void publish(BufferedPublish publish) {
         gateway.publisher.publish(host.group(), publish);
     }
 
@@ -95,7 +95,7 @@ final class RabbitSession {
     void hold(long bytes) {
         boolean wasFull = waitingBytes > MAX_WAITING_BYTES;
         waitingBytes += bytes;
-        connection.wire.inflow().hold(bytes);
+        connection.wire.inflow().charge(bytes);
         if (wasFull != (waitingBytes > MAX_WAITING_BYTES)) {
             connection.input.pause(!wasFull);
         }

@@ -7,7 +7,7 @@ import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.protocol.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One client from accept to close: cuts its frames, logs it in, and keeps the frames in order. */
-final class BridgeConnection extends WiredClient {
+final class BridgeConnection extends SocketAdapterClient {
     /** Publishes may wait up to this size before reading stops. Until then pings, replies and acks pass them. */
     static final int READ_AHEAD_BYTES = 1 << 20;
 
@@ -149,7 +149,7 @@ final class BridgeConnection extends WiredClient {
         holdsFrame = on;
         updateClock();
         input.pause(on);
-        wire.inflow().hold(bytes);
+        wire.inflow().charge(bytes);
     }
 
     private void admit(BridgeFrame frame, int bytes, long patienceMs) {

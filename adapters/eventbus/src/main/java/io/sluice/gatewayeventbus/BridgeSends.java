@@ -1,6 +1,6 @@
 package io.sluice.gatewayeventbus;
 
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.protocol.Interchange;
@@ -61,7 +61,8 @@ final class BridgeSends {
         }
         int flags = send ? Publish.MANDATORY : 0;
         client.gateway.publisher.publish(
-                queue.group(), HeldPublish.of(outcome, HeldPublish.to(queue.queue()), flags, message(frame, outcome)));
+                queue.group(),
+                BufferedPublish.of(outcome, BufferedPublish.to(queue.queue()), flags, message(frame, outcome)));
         client.throttle();
     }
 

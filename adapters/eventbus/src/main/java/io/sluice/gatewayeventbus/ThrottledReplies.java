@@ -38,7 +38,7 @@ final class ThrottledReplies {
     void send(String address, ByteBuffer message, AdapterPublisher.Outcome outcome) {
         Unsent reply = new Unsent(address, message, outcome);
         waiting.add(reply);
-        client.wire.inflow().hold(reply.bytes());
+        client.wire.inflow().charge(reply.bytes());
         if (waiting.size() == 1) {
             sendWaiting();
         }
@@ -57,7 +57,7 @@ final class ThrottledReplies {
             }
             heldMs = 0;
             waitedMs = 0;
-            client.wire.inflow().hold(-waiting.remove().bytes());
+            client.wire.inflow().charge(-waiting.remove().bytes());
             AdapterPublisher.Outcome outcome = next.outcome;
             sent.onComplete(done -> outcome.answered((Refusal) done.cause()));
         }

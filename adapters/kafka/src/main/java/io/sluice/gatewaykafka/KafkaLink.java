@@ -9,7 +9,7 @@ import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.gatewaykafka.link.BodyPieces;
 import io.sluice.gatewaykafka.link.ConnectionHold;
 import io.sluice.gatewaykafka.link.KafkaClient;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
-final class KafkaLink extends WiredClient implements KafkaClient, ResponseQueue.Listener {
+final class KafkaLink extends SocketAdapterClient implements KafkaClient, ResponseQueue.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaLink.class);
 
     /** A consumer takes a step of its login only when its application polls. */

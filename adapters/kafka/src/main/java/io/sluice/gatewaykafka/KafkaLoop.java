@@ -4,7 +4,7 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewaykafka.link.KafkaHandler;
 import io.sluice.gatewaykafka.link.KafkaNode;
 import io.sluice.gatewaykafka.link.KafkaResponse;
@@ -31,7 +31,7 @@ final class KafkaLoop implements LoopProtocol {
     final RelaySender relay;
     final HeldTime heldTime;
     final HoldWatcher holds;
-    private final RefusalTexts texts;
+    private final RefusalEventLimiter texts;
 
     KafkaLoop(KafkaNode node, LoopServices services, Map<KafkaApi, KafkaHandler> handlers, GroupRelay relay) {
         this.node = node;
@@ -40,7 +40,7 @@ final class KafkaLoop implements LoopProtocol {
         this.handlers = handlers;
         this.heldTime = new HeldTime(services.timers());
         this.holds = new HoldWatcher(services.timers());
-        this.texts = new RefusalTexts(services.timers());
+        this.texts = new RefusalEventLimiter(services.timers());
         this.relay = relay.open(services, handlers, this::report);
     }
 
@@ -51,10 +51,10 @@ final class KafkaLoop implements LoopProtocol {
 
     /** @param tenant empty for a client that has shown no valid key */
     void report(String tenant, String client, String what) {
-        String text = "Kafka client: " + RefusalTexts.printable(what) + ".";
+        String text = "Kafka client: " + RefusalEventLimiter.printable(what) + ".";
         services.reportRefusal(
                 tenant,
-                RefusalTexts.printable(client),
+                RefusalEventLimiter.printable(client),
                 texts.admits(tenant, text) ? text : "Kafka clients were refused for further reasons.");
     }
 

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.config.HeapAccount;
 import io.sluice.config.HeapUse;
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gateway.testkit.TestSettings;
@@ -222,13 +222,13 @@ final class KafkaLinkTest {
     @Test
     void theTimeAndTheAnswerOfASmallRequestCountInItsTenantsTurn() {
         List<Integer> counted = new ArrayList<>();
-        Backlog backlog = memory -> proxy(
-                Backlog.Share.class,
+        InputScheduler backlog = memory -> proxy(
+                InputScheduler.Share.class,
                 (self, method, values) -> method.getName().equals("served") && counted.add((Integer) values[1]));
         LoopServices services = proxy(
                 LoopServices.class,
                 (self, method, values) ->
-                        method.getName().equals("backlog") ? backlog : method.invoke(rig.node.loop, values));
+                        method.getName().equals("inputScheduler") ? backlog : method.invoke(rig.node.loop, values));
         KafkaHandler costly = request -> {
             rig.node.time.take(2_000_000);
             return Future.succeededFuture(named(2, 25_000));

@@ -2,8 +2,8 @@ package io.sluice.gatewaymqtt;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.HeapCharge;
-import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.session.AdapterConsumer;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.protocol.FormatFeature;
@@ -173,11 +173,11 @@ final class ExactDeliveries {
         charge();
         int bytes = packet.readableBytes();
         savingCount++;
-        context.link().wire.holdUnsent(bytes);
+        context.link().wire.chargeUnsent(bytes);
         context.save(StoredMqttSession.delivery(packetId, identity), () -> {
             savingCount--;
             context.writer().deliver(packet);
-            context.link().wire.holdUnsent(-bytes);
+            context.link().wire.chargeUnsent(-bytes);
             then.run();
         });
     }
@@ -217,7 +217,7 @@ final class ExactDeliveries {
         };
         publisher.publish(
                 SessionContext.GROUP,
-                HeldPublish.atomic(
+                BufferedPublish.atomic(
                         listener,
                         List.of(),
                         List.of(),

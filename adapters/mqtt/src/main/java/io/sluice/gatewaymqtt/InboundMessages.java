@@ -5,7 +5,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
@@ -42,7 +42,7 @@ final class InboundMessages {
 
     private static final int ALIAS_BYTES = 85;
     private static final String DROPPED = "a publish was dropped";
-    private static final Publish.Section TOPICS = HeldPublish.to(TopicRules.QUEUE.queue());
+    private static final Publish.Section TOPICS = BufferedPublish.to(TopicRules.QUEUE.queue());
 
     private final SessionContext context;
     private final SessionPublisher publisher;
@@ -89,7 +89,7 @@ final class InboundMessages {
         }
 
         @Override
-        public void refusedUnheard(Refusal refusal) {
+        public void refusedAfterEnd(Refusal refusal) {
             context.link().report(ReasonCode.of(refusal.code, ReasonCode.BAD_TOPIC), DROPPED, refusal.reason);
         }
 
@@ -213,19 +213,20 @@ final class InboundMessages {
             note(incoming.packetId, true);
         }
         if (incoming.qos == 2 && context.isKept()) {
-            HeldPublish publish =
-                    HeldPublish.of(null, queue == null ? TOPICS : HeldPublish.to(queue.toString()), 0, message);
+            BufferedPublish publish =
+                    BufferedPublish.of(null, queue == null ? TOPICS : BufferedPublish.to(queue.toString()), 0, message);
             publisher.publish(
                     SessionContext.GROUP,
-                    HeldPublish.atomic(
+                    BufferedPublish.atomic(
                             incoming, List.of(publish), List.of(), List.of(TagSettlement.mark(incoming.packetId))));
         } else if (queue == null) {
-            publisher.publish(SessionContext.GROUP, HeldPublish.of(incoming, fencedTopics, 0, message));
+            publisher.publish(SessionContext.GROUP, BufferedPublish.of(incoming, fencedTopics, 0, message));
         } else {
             long sessionState = queue.group().equals(SessionContext.GROUP) ? fencedTopics.presence() : 0;
             publisher.publish(
                     queue.group(),
-                    HeldPublish.of(incoming, new Publish.Section(queue.queue(), 0, 0, null, sessionState), 0, message));
+                    BufferedPublish.of(
+                            incoming, new Publish.Section(queue.queue(), 0, 0, null, sessionState), 0, message));
         }
     }
 

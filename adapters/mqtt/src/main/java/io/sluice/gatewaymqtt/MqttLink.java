@@ -12,7 +12,7 @@ import io.sluice.gateway.spi.Operations.SessionState;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.session.AdapterConsumer;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.gatewaymqtt.wire.MqttMessages;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.gatewaymqtt.wire.PacketProperties;
@@ -27,7 +27,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a client: logs it in, claims its session, and passes packets on to that. */
-final class MqttLink extends WiredClient {
+final class MqttLink extends SocketAdapterClient {
     /** A small limit of messages must leave room for other packets. */
     private static final int MIN_PACKET_BYTES = 4096;
 

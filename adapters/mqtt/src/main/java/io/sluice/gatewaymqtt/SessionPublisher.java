@@ -1,7 +1,7 @@
 package io.sluice.gatewaymqtt;
 
 import io.sluice.gateway.spi.BatchSender;
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.session.AdapterPublisher;
 import io.sluice.tenantmanager.api.Principal;
 import io.vertx.core.Promise;
@@ -38,7 +38,7 @@ final class SessionPublisher {
     /**
      * A transaction concerns this connection. Other publishes keep their sender, and so their order, until it is idle.
      */
-    void publish(String group, HeldPublish publish) {
+    void publish(String group, BufferedPublish publish) {
         MqttLink link = context.link();
         boolean transaction = publish.transaction() != null;
         if (!watching && !transaction && link.loop.isFleet(fleet)) {
@@ -62,7 +62,7 @@ final class SessionPublisher {
         }
     }
 
-    private void publishOwn(String group, HeldPublish publish) {
+    private void publishOwn(String group, BufferedPublish publish) {
         ownGroups.add(group);
         publisher.publish(group, publish);
     }

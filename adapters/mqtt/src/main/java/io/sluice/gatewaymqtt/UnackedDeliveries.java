@@ -193,14 +193,14 @@ final class UnackedDeliveries {
         trim();
         int bytes = packet.readableBytes();
         savingCount++;
-        context.link().wire.holdUnsent(bytes);
+        context.link().wire.chargeUnsent(bytes);
         room.handOver();
         change(StoredMqttSession.unacked(packetId, naming.identity, ids.lastInTurn()))
                 .writes
                 .add(() -> {
                     savingCount--;
                     context.writer().deliver(packet);
-                    context.link().wire.holdUnsent(-bytes);
+                    context.link().wire.chargeUnsent(-bytes);
                     room.sent();
                 });
     }

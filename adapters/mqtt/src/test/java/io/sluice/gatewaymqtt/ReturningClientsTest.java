@@ -15,7 +15,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.sluice.config.HeapUse;
 import io.sluice.gateway.spi.LoopProtocol;
-import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gateway.testkit.AdapterRig;
 import io.sluice.gatewaymqtt.wire.PacketCodec;
 import io.sluice.metrics.Event;
@@ -241,7 +241,7 @@ final class ReturningClientsTest {
             send(reader, subscribe("#/" + i));
         }
         List<Event> events = rig.meters.events().find("acme", any -> true, 1_000);
-        assertThat(events).hasSize(RefusalTexts.MAX_TEXTS + 1);
+        assertThat(events).hasSize(RefusalEventLimiter.MAX_TEXTS + 1);
         assertThat(events.stream().mapToLong(Event::count).sum()).isEqualTo(200);
     }
 

@@ -98,7 +98,7 @@ final class AdminCall implements AdapterClient, RequestReceiver {
             responded = true;
             loop.meters.framesOut().add(1);
             loop.meters.bytesOut().add(response.body().length());
-            session.peer.holdUnsent(response.body().length());
+            session.peer.chargeUnsent(response.body().length());
             if (!request.isEnded()) {
                 request.resume();
             }

@@ -2,7 +2,7 @@ package io.sluice.gatewaypulsar;
 
 import io.netty.buffer.ByteBuf;
 import io.sluice.gateway.spi.Refusal;
-import io.sluice.gateway.spi.session.Inflation.Codec;
+import io.sluice.gateway.spi.session.Decompressor.Codec;
 import io.sluice.gateway.spi.session.ScratchBytes;
 import io.sluice.gatewaypulsar.wire.Command;
 import io.sluice.gatewaypulsar.wire.Declined;

@@ -5,8 +5,8 @@ import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.RefusalTexts;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.gatewaypulsar.wire.Command;
 import io.sluice.gatewaypulsar.wire.CommandType;
 import io.sluice.gatewaypulsar.wire.ConnectRequest;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
-final class PulsarLink extends WiredClient {
+final class PulsarLink extends SocketAdapterClient {
     /** A node sends five pings in this time. Clients respond at once, and give a node up after 30 s of silence. */
     private static final int SILENCE_MS = 60_000;
 
@@ -113,7 +113,7 @@ final class PulsarLink extends WiredClient {
                         ServerError.SERVICE_NOT_READY,
                         "not all nodes allow Pulsar's clients yet: " + FormatVersion.REMEDY);
             }
-            String name = RefusalTexts.printable(connect.clientVersion());
+            String name = RefusalEventLimiter.printable(connect.clientVersion());
             core.open(new Login(
                     Tokens.of(connect, wire),
                     name.substring(0, Math.min(name.length(), Names.MAX_CHARS)),
@@ -220,7 +220,7 @@ final class PulsarLink extends WiredClient {
     void hold(long bytes) {
         boolean wasFull = heldBytes > MAX_HELD_BYTES;
         heldBytes += bytes;
-        wire.inflow().hold(bytes);
+        wire.inflow().charge(bytes);
         if (wasFull != heldBytes > MAX_HELD_BYTES) {
             input.pause(!wasFull);
         }

@@ -6,10 +6,10 @@ import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.RequestReceiver;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.ControlQueue;
-import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gateway.spi.session.BodyDecompressor;
+import io.sluice.gateway.spi.session.QueueChangeScheduler;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gateway.spi.session.ScratchBytes;
-import io.sluice.gateway.spi.session.SentBodies;
 import io.sluice.gatewaypulsar.wire.Declined;
 import io.sluice.gatewaypulsar.wire.Malformed;
 import io.sluice.gatewaypulsar.wire.ServerError;
@@ -28,23 +28,23 @@ final class PulsarLoop implements LoopProtocol {
     final PulsarNode node;
     final LoopServices services;
     final LinkMeters meters;
-    final ControlQueue<Verdict> control;
-    final SentBodies bodies = new SentBodies();
+    final QueueChangeScheduler<Verdict> control;
+    final BodyDecompressor bodies = new BodyDecompressor();
     final ScratchBytes<Declined> converted = new ScratchBytes<>(Producer::batchTooLarge);
     final StoredSchemas schemas = new StoredSchemas();
 
-    private final RefusalTexts texts;
+    private final RefusalEventLimiter texts;
 
     PulsarLoop(PulsarNode node, LoopServices services) {
         this.node = node;
         this.services = services;
         this.meters = services.meters(PulsarProtocol.NAME);
-        this.control = new ControlQueue<>(
+        this.control = new QueueChangeScheduler<>(
                 services.timers(),
                 verdict -> verdict instanceof Verdict.Refused refused
                         && refused.code().retryable(),
                 QueueChanges.NOT_READY);
-        this.texts = new RefusalTexts(services.timers());
+        this.texts = new RefusalEventLimiter(services.timers());
     }
 
     @Override
@@ -59,7 +59,7 @@ final class PulsarLoop implements LoopProtocol {
 
     /** Leaves an event for a refusal that clients do not show their application. */
     void report(String tenant, String client, String what) {
-        String text = "Pulsar client: " + RefusalTexts.printable(what) + ".";
+        String text = "Pulsar client: " + RefusalEventLimiter.printable(what) + ".";
         services.reportRefusal(
                 tenant, client, texts.admits(tenant, text) ? text : "Pulsar clients were refused for further reasons.");
     }

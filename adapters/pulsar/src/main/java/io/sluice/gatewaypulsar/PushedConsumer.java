@@ -212,7 +212,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
             }
         }
         if (!prefetch.isWithdrawing()) {
-            releaseHeld();
+            releaseBuffered();
         }
     }
 
@@ -243,7 +243,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
     }
 
     @Override
-    public void releaseHeld() {
+    public void releaseBuffered() {
         releaseUnsent();
         releaseCount++;
         source.applied().onSuccess(applied -> {
@@ -284,7 +284,7 @@ final class PushedConsumer implements CreditPrefetch.Receiver {
     }
 
     @Override
-    public boolean holdsAny() {
+    public boolean hasBuffered() {
         return !held.isEmpty();
     }
 

@@ -6,7 +6,7 @@ import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.WiredClient;
+import io.sluice.gateway.spi.session.SocketAdapterClient;
 import io.sluice.gatewayrocketmq.groups.GroupChannel;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.CommandCodec;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
-final class RocketLink extends WiredClient {
+final class RocketLink extends SocketAdapterClient {
     /** How long a connection that the node ends waits for the outcomes of its messages. */
     private static final int MAX_DRAIN_MS = 30_000;
 

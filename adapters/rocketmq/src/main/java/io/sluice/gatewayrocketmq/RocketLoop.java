@@ -4,9 +4,9 @@ import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.spi.session.ControlQueue;
-import io.sluice.gateway.spi.session.RefusalTexts;
-import io.sluice.gateway.spi.session.SentBodies;
+import io.sluice.gateway.spi.session.BodyDecompressor;
+import io.sluice.gateway.spi.session.QueueChangeScheduler;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewayrocketmq.wire.Declined;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
@@ -18,21 +18,21 @@ final class RocketLoop implements LoopProtocol {
     final RocketNode node;
     final LoopServices services;
     final LinkMeters meters;
-    final ControlQueue<Verdict> control;
-    final SentBodies bodies = new SentBodies();
+    final QueueChangeScheduler<Verdict> control;
+    final BodyDecompressor bodies = new BodyDecompressor();
 
-    private final RefusalTexts texts;
+    private final RefusalEventLimiter texts;
 
     RocketLoop(RocketNode node, LoopServices services) {
         this.node = node;
         this.services = services;
         this.meters = services.meters(RocketProtocol.NAME);
-        this.control = new ControlQueue<>(
+        this.control = new QueueChangeScheduler<>(
                 services.timers(),
                 verdict -> verdict instanceof Verdict.Refused refused
                         && refused.code().retryable(),
                 Topics.NOT_READY);
-        this.texts = new RefusalTexts(services.timers());
+        this.texts = new RefusalEventLimiter(services.timers());
     }
 
     @Override
@@ -42,7 +42,7 @@ final class RocketLoop implements LoopProtocol {
 
     /** Leaves an event for a refusal. @param tenant empty for a client that has named no known key */
     void report(String tenant, String client, String what) {
-        String text = "RocketMQ client: " + RefusalTexts.printable(what) + ".";
+        String text = "RocketMQ client: " + RefusalEventLimiter.printable(what) + ".";
         services.reportRefusal(
                 tenant,
                 client,

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.util.NetUtil;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AppendLanes;
+import io.sluice.gateway.spi.session.Decompressor.Codec;
 import io.sluice.gateway.spi.session.DeferredPublisher;
-import io.sluice.gateway.spi.session.Inflation.Codec;
 import io.sluice.gateway.spi.session.PlainBodies;
 import io.sluice.gatewayrocketmq.wire.Command;
 import io.sluice.gatewayrocketmq.wire.Declined;
@@ -176,8 +176,8 @@ final class Sends {
             link.input.pause(true);
             wait.onComplete(ended -> link.input.pause(false));
         }
-        link.wire.inflow().hold(bytes);
-        return wait.andThen(ended -> link.wire.inflow().hold(-bytes));
+        link.wire.inflow().charge(bytes);
+        return wait.andThen(ended -> link.wire.inflow().charge(-bytes));
     }
 
     private boolean waits(RocketMessage message) {

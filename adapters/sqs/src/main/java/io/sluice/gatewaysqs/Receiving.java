@@ -127,11 +127,11 @@ final class Receiving {
             long storedBytes =
                     all.stream().mapToLong(item -> item.message().remaining()).sum();
             long textBytes = items.stream().mapToLong(Poll::textBytes).sum();
-            session.peer().holdUnsent(storedBytes);
+            session.peer().chargeUnsent(storedBytes);
             long receivedMs = session.nowMs();
             int waitMs = Math.max(ReceiveWait.RENEW_AFTER_MS, ReceiveWait.maxMs(leaseMs, receivedMs - startedMs));
             Reservation.awaitOutput(session.peer(), textBytes, waitMs).onSuccess(room -> {
-                session.peer().holdUnsent(-storedBytes);
+                session.peer().chargeUnsent(-storedBytes);
                 if (room == null) {
                     giveBack(receipts(items));
                     reply.refuse(NO_ROOM);
@@ -172,7 +172,7 @@ final class Receiving {
             JsonObject result = messages.isEmpty() ? new JsonObject() : new JsonObject().put("Messages", messages);
             List<byte[]> receipts = receipts(items);
             LongConsumer unsent = bytes -> {
-                session.peer().holdUnsent(bytes);
+                session.peer().chargeUnsent(bytes);
                 if (bytes > 0) {
                     room.handOver();
                 } else {

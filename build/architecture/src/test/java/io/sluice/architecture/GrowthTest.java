@@ -35,8 +35,8 @@ final class GrowthTest {
                 .containsExactlyInAnyOrder(
                         // Takes a Reservation.
                         "PlainBodies",
-                        // Behind RecordDecoder and SentBodies, see below.
-                        "Inflation",
+                        // Behind RecordDecoder and BodyDecompressor, see below.
+                        "Decompressor",
                         // Limited by CompressedEntry.MAX_PLAIN_BYTES, or by the size of a span.
                         "BlockCodec",
                         // Takes a HeapReservation.
@@ -49,7 +49,8 @@ final class GrowthTest {
 
     @Test
     void kafkasBatchesAreDecodedOnlyWhereTheirMemoryIsReserved() {
-        assertThat(usersOf(".*\\.Inflation#inflate")).containsExactlyInAnyOrder("BatchInflation", "SentBodies");
+        assertThat(usersOf(".*\\.Decompressor#inflate"))
+                .containsExactlyInAnyOrder("BatchInflation", "BodyDecompressor");
         assertThat(usersOf(".*\\.BatchInflation#inflate")).containsExactly("RecordDecoder");
         assertThat(usersOf(".*\\.RecordDecoder#decode")).containsExactly("PendingBatch");
     }

@@ -64,7 +64,7 @@ public final class BinaryProtocol implements GatewayProtocol {
                 new FrameRequests(connection, link)::accept,
                 meters,
                 wire,
-                services.backlog().share(wire.memory()),
+                services.inputScheduler().share(wire.memory()),
                 dialect);
         link.whenConnected(reader::maxFrameBytes);
         wire.open(connection, reader);

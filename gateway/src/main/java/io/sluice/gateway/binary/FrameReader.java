@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.api.dialect.Dialect;
-import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Bytes of one client to frames.
  *
  * <p>A turn of the event loop serves them for a bounded time. What was read beyond that waits in the
- * {@link Backlog}, and nothing more is read meanwhile.
+ * {@link InputScheduler}, and nothing more is read meanwhile.
  *
  * <p><em>Invariants:</em> frames are served in the order in which they came, and all of them before the connection is
  * told that it is closed. <em>Confined to:</em> one event loop.
@@ -34,7 +34,7 @@ final class FrameReader implements WireReceiver {
     private final LinkMeters meters;
     private final Inflow inflow;
     private final Wire wire;
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final FrameDecoder decoder;
     private final boolean translated;
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
@@ -50,7 +50,7 @@ final class FrameReader implements WireReceiver {
             Consumer<Frame> requests,
             LinkMeters meters,
             Wire wire,
-            Backlog.Share share,
+            InputScheduler.Share share,
             @Nullable Dialect dialect) {
         this.requests = requests;
         this.translated = dialect != null;
@@ -142,7 +142,7 @@ final class FrameReader implements WireReceiver {
         if (waiting.isEmpty()) {
             wire.read(false);
             goesOnLater = true;
-            share.goOnLater(goOn);
+            share.continueLater(goOn);
         }
         waiting.addLast(Unpooled.copiedBuffer(bytes));
         waitingBytes += bytes.readableBytes();
@@ -173,7 +173,7 @@ final class FrameReader implements WireReceiver {
             }
         }
         if (!waiting.isEmpty()) {
-            share.goOnLater(goOn);
+            share.continueLater(goOn);
             return;
         }
         goesOnLater = false;
@@ -186,7 +186,7 @@ final class FrameReader implements WireReceiver {
 
     private void release(long bytes) {
         waitingBytes -= bytes;
-        inflow.hold(-bytes);
+        inflow.charge(-bytes);
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientProducer;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Operations.SessionStateChange;
@@ -139,7 +139,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
     private void setPrefetch(Operations session, SetPrefetch it) {
         boolean grows = (it.flags() & SetPrefetch.GROW) != 0;
         boolean stops = (it.flags() & SetPrefetch.STOP) != 0;
-        PrefetchWish wish = new PrefetchWish(it.prefetchCount(), it.prefetchBytes(), grows, stops);
+        PrefetchRequest wish = new PrefetchRequest(it.prefetchCount(), it.prefetchBytes(), grows, stops);
         int id = it.requestId();
         if (id == 0) {
             session.setPrefetch(it.handle(), wish, null);

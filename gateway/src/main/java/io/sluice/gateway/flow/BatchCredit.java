@@ -40,7 +40,7 @@ public final class BatchCredit implements BatchThrottle {
     }
 
     @Override
-    public boolean holdsBatch(QueueAddress queue, Claim claim, int count, long bytes, Runnable retry) {
+    public boolean throttlesBatch(QueueAddress queue, Claim claim, int count, long bytes, Runnable retry) {
         borrower = claim;
         if (claim.urgency == Urgency.LAST) {
             return false;
@@ -84,7 +84,7 @@ public final class BatchCredit implements BatchThrottle {
         awaited = limit;
     }
 
-    /** Pays for the batch that {@link #holdsBatch} has just let through. */
+    /** Pays for the batch that {@link #throttlesBatch} has just let through. */
     public void pay(int count, long bytes) {
         // It may have grown when it was decompressed, and another event loop may have emptied the buckets meanwhile.
         boolean outgrown = !debt.isPayable(count, bytes) && msOf(debt.owed(debt.mark())) < Urgency.NONE.maxDebtMs;
@@ -105,7 +105,7 @@ public final class BatchCredit implements BatchThrottle {
     }
 
     @Override
-    public ClientConnection.BatchRoom ruleStep(QueueAddress queue) {
+    public ClientConnection.BatchLimit ruleStep(QueueAddress queue) {
         return SessionRules.step(rules.publishGates(queue));
     }
 

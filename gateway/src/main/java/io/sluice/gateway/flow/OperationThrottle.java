@@ -1,7 +1,7 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.tenantmanager.api.Admission.TenantGate;
 import io.sluice.tenantmanager.api.Verdict;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ public final class OperationThrottle {
             timers.after(GATHER_MS, () -> {
                 List<Runnable> due = List.copyOf(gathered);
                 gathered.clear();
-                due.forEach(TurnTasks::runOne);
+                due.forEach(EndOfTurnTasks::runOne);
             });
         }
         gathered.add(task);
@@ -120,7 +120,7 @@ public final class OperationThrottle {
         waiting.clear();
         // Also where the pause has grown meanwhile: else a client that goes on would never have its acks applied.
         releasing = true;
-        due.forEach(TurnTasks::runOne);
+        due.forEach(EndOfTurnTasks::runOne);
         releasing = false;
     }
 }

@@ -1,7 +1,7 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.turn.TurnTasks;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -69,7 +69,7 @@ public final class ReadTurns {
         pumping = true;
         Map.Entry<Long, Runnable> next = waiting.firstEntry();
         for (; next != null && weight < WINDOW && !throttle.paused(); next = waiting.higherEntry(next.getKey())) {
-            TurnTasks.runOne(next.getValue());
+            EndOfTurnTasks.runOne(next.getValue());
         }
         pumping = false;
         if (waiting.isEmpty() || weight >= WINDOW) {

@@ -1,9 +1,9 @@
 package io.sluice.gateway.flow;
 
 import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink.Throttling;
-import io.sluice.gateway.spi.HeldPublish;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.PublishRules;
 import io.sluice.protocol.Partitions;
@@ -56,13 +56,13 @@ public final class SessionRules implements PublishRules {
     }
 
     @Override
-    public boolean pacesQueue(String address) {
+    public boolean throttlesQueue(String address) {
         return flow.gate.publishRules().of(LimitScopes.QUEUE + address).stream()
                 .anyMatch(gate -> !gate.rule().observe());
     }
 
     @Override
-    public boolean holds(String group, HeldPublish publish, Runnable retry) {
+    public boolean holds(String group, BufferedPublish publish, Runnable retry) {
         return !flow.gate.rejectsOverRate() && holds(gates(group, publish), retry);
     }
 
@@ -91,12 +91,12 @@ public final class SessionRules implements PublishRules {
     }
 
     @Override
-    public ClientConnection.BatchRoom step(String group, HeldPublish first) {
+    public ClientConnection.BatchLimit step(String group, BufferedPublish first) {
         return step(gates(group, first));
     }
 
     /** What may pass the gates at once. */
-    public static ClientConnection.BatchRoom step(Collection<RuleGate> gates) {
+    public static ClientConnection.BatchLimit step(Collection<RuleGate> gates) {
         long count = Integer.MAX_VALUE;
         long bytes = Integer.MAX_VALUE;
         for (RuleGate gate : gates) {
@@ -106,10 +106,10 @@ public final class SessionRules implements PublishRules {
                 count = Math.min(count, gate.stepTokens());
             }
         }
-        return new ClientConnection.BatchRoom(count, bytes);
+        return new ClientConnection.BatchLimit(count, bytes);
     }
 
-    private Set<RuleGate> gates(String group, HeldPublish publish) {
+    private Set<RuleGate> gates(String group, BufferedPublish publish) {
         return new RuleDemand(flow.gate.publishRules(), key, group, publish.sections(), publish.message()).gates();
     }
 

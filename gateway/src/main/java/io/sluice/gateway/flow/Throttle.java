@@ -1,7 +1,7 @@
 package io.sluice.gateway.flow;
 
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.tenantmanager.api.Verdict;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +141,7 @@ public final class Throttle {
         int max = waiting.size();
         for (int i = 0; i < max && !waiting.isEmpty() && !paused(); i++) {
             Runnable waiter = waiting.removeFirst();
-            TurnTasks.runOne(waiter);
+            EndOfTurnTasks.runOne(waiter);
             if (waiting.isEmpty() || waiting.first() != waiter) {
                 wentOn();
             }

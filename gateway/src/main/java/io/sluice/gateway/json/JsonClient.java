@@ -1,7 +1,7 @@
 package io.sluice.gateway.json;
 
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A client of the JSON protocol, on a WebSocket or in one HTTP request. */
-interface JsonClient extends ClientLink, HeldPublishers.Callbacks {
+interface JsonClient extends ClientLink, BufferedPublishers.Callbacks {
     void answer(JsonObject json, boolean hasMessages);
 
     /** Answers a request by its outcome. @param id what the client calls it */

@@ -1,8 +1,8 @@
 package io.sluice.gateway.json;
 
+import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ConsumerListener;
-import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.Operations;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.DeadLetter;

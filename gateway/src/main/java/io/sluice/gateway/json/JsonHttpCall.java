@@ -1,9 +1,9 @@
 package io.sluice.gateway.json;
 
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
@@ -53,7 +53,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     private final LinkMeters meters;
     private final Peer peer;
     private final ClientConnection connection;
-    private final HeldPublishers publishers;
+    private final BufferedPublishers publishers;
     private final JsonArray replies = new JsonArray();
 
     private int wantedReplies;
@@ -179,7 +179,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         JsonFrames.message(message, message.position(), json);
         replies.add(json);
         replyBytes += message.remaining();
-        peer.holdUnsent(EscapedText.maxBytes(message, 1));
+        peer.chargeUnsent(EscapedText.maxBytes(message, 1));
         if (replies.size() >= wantedReplies || replyBytes >= MAX_REPLY_BYTES) {
             answerReplies();
         }
@@ -216,7 +216,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     }
 
     @Override
-    public void confirmed(HeldPublish publish) {
+    public void confirmed(BufferedPublish publish) {
         stored = true;
         if (wantedReplies == 0) {
             answer(JsonHttpResponse.of(JsonObject.of("confirmed", true)));
@@ -224,12 +224,12 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
     }
 
     @Override
-    public void rejected(HeldPublish publish, Refusal refusal) {
+    public void rejected(BufferedPublish publish, Refusal refusal) {
         refused(refusal);
     }
 
     @Override
-    public void closed(HeldPublishers.ProducerName producer, Refusal why) {
+    public void closed(BufferedPublishers.ProducerName producer, Refusal why) {
         refused(why);
     }
 
@@ -250,7 +250,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         answered = true;
         meters.framesOut().add(1);
         meters.bytesOut().add(response.body().length());
-        peer.holdUnsent(response.body().length());
+        peer.chargeUnsent(response.body().length());
         if (!request.isEnded()) {
             request.resume();
         }

@@ -1,11 +1,11 @@
 package io.sluice.gateway.json;
 
 import io.netty.buffer.ByteBufUtil;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.ClientLink.Throttling;
 import io.sluice.gateway.spi.ConsumerListener.Run;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
@@ -183,12 +183,12 @@ final class JsonLink implements JsonClient {
     }
 
     @Override
-    public void confirmed(HeldPublish publish) {
+    public void confirmed(BufferedPublish publish) {
         write(JsonFrames.op("confirm", publish.id()));
     }
 
     @Override
-    public void rejected(HeldPublish publish, Refusal refusal) {
+    public void rejected(BufferedPublish publish, Refusal refusal) {
         JsonObject json = JsonFrames.refused("reject", publish.id(), refusal);
         boolean isFinal = refusal.code == ErrorCode.THROTTLED && tenantRejects.getAsBoolean();
         write(isFinal ? json.put("overRate", "reject") : json);

@@ -1,9 +1,9 @@
 package io.sluice.gateway.json;
 
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Endpoint;
 import io.sluice.gateway.spi.GatewayProtocol;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LoopProtocol;
 import io.sluice.gateway.spi.LoopServices;
@@ -22,7 +22,7 @@ public final class JsonProtocol implements GatewayProtocol {
     /** The WebSocket subprotocol. */
     private static final String SUBPROTOCOL = "sluice.v1.json";
 
-    static final HeldPublishers.Bounds HELD = HeldPublishers.Bounds.ofBytes(256 * 1024);
+    static final BufferedPublishers.Bounds HELD = BufferedPublishers.Bounds.ofBytes(256 * 1024);
 
     private static final int USUAL_CALL_BYTES = 2 << 20;
 
@@ -69,8 +69,8 @@ public final class JsonProtocol implements GatewayProtocol {
             var tenant = connection.tenant();
             return tenant != null && tenant.limits().rejectOverRate();
         };
-        HeldPublishers publishers = services.publishers(connection, wire, link, HELD);
-        MessageThrottle throttle = new MessageThrottle(services.backlog(), wire);
+        BufferedPublishers publishers = services.publishers(connection, wire, link, HELD);
+        MessageThrottle throttle = new MessageThrottle(services.inputScheduler(), wire);
         wire.open(connection, new JsonRequests(connection, link, publishers, meters, throttle));
     }
 }

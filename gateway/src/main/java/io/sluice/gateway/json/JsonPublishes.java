@@ -1,8 +1,8 @@
 package io.sluice.gateway.json;
 
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.gateway.spi.HeldPublishers.ProducerName;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
+import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
 import io.sluice.protocol.Deferral;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The ops {@code publish} and {@code transaction}. <em>Confined to:</em> the connection's event loop. */
-record JsonPublishes(HeldPublishers publishers) {
+record JsonPublishes(BufferedPublishers publishers) {
     void publish(JsonFields fields, Message message) {
         publish(fields, message, null);
     }
@@ -35,7 +35,11 @@ record JsonPublishes(HeldPublishers publishers) {
     }
 
     private void submit(
-            JsonFields fields, String group, String queue, ByteBuffer bytes, HeldPublish.@Nullable Parts transaction) {
+            JsonFields fields,
+            String group,
+            String queue,
+            ByteBuffer bytes,
+            BufferedPublish.@Nullable Parts transaction) {
         Object id = fields.id();
         String producer = fields.string("producer", "");
         long sequence = fields.number("seq", 0, 1, Long.MAX_VALUE / 2);
@@ -53,7 +57,8 @@ record JsonPublishes(HeldPublishers publishers) {
         int flags = (overRate.equals("reject") ? Publish.REJECT_OVER_RATE : 0)
                 | (fields.flag("mandatory", false) ? Publish.MANDATORY : 0);
         if (fields.problem() == null) {
-            HeldPublish publish = new HeldPublish(id, HeldPublish.to(queue), sequence, flags, acks, bytes, transaction);
+            BufferedPublish publish =
+                    new BufferedPublish(id, BufferedPublish.to(queue), sequence, flags, acks, bytes, transaction);
             publishers.publish(new ProducerName(group, producer), publish);
         }
     }

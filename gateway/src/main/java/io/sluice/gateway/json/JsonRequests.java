@@ -1,12 +1,12 @@
 package io.sluice.gateway.json;
 
+import io.sluice.gateway.spi.BufferedPublishers;
+import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
 import io.sluice.gateway.spi.ClientConnection;
-import io.sluice.gateway.spi.HeldPublishers;
-import io.sluice.gateway.spi.HeldPublishers.ProducerName;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Operations;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.WireReceiver;
@@ -32,7 +32,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text messages of one JSON client to operations; publishes go through {@link HeldPublishers}. <em>Confined to:</em>
+ * Text messages of one JSON client to operations; publishes go through {@link BufferedPublishers}. <em>Confined to:</em>
  * the connection's event loop.
  */
 final class JsonRequests implements WireReceiver {
@@ -41,7 +41,7 @@ final class JsonRequests implements WireReceiver {
 
     private final ClientConnection connection;
     private final JsonLink link;
-    private final HeldPublishers publishers;
+    private final BufferedPublishers publishers;
     private final JsonPulls pulls;
     private final JsonPublishes publishes;
     private final LinkMeters meters;
@@ -51,7 +51,7 @@ final class JsonRequests implements WireReceiver {
     JsonRequests(
             ClientConnection connection,
             JsonLink link,
-            HeldPublishers publishers,
+            BufferedPublishers publishers,
             LinkMeters meters,
             MessageThrottle throttle) {
         this.connection = connection;
@@ -337,7 +337,8 @@ final class JsonRequests implements WireReceiver {
         int count = (int) fields.required("prefetch", 0, Integer.MAX_VALUE);
         int bytes = prefetchBytes(fields);
         if (fields.problem() == null) {
-            connection.run(session -> session.setPrefetch(handle, new PrefetchWish(count, bytes, false, false), null));
+            connection.run(
+                    session -> session.setPrefetch(handle, new PrefetchRequest(count, bytes, false, false), null));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.sluice.gateway.json;
 
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.MessageWriter;
@@ -30,8 +30,8 @@ final class JsonTransactions {
         }
     }
 
-    HeldPublish.Parts parts() {
-        return new HeldPublish.Parts(sections, settlements);
+    BufferedPublish.Parts parts() {
+        return new BufferedPublish.Parts(sections, settlements);
     }
 
     ByteBuffer messages() {

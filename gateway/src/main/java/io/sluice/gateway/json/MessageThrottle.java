@@ -1,6 +1,6 @@
 package io.sluice.gateway.json;
 
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.Wire;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * event loop.
  */
 final class MessageThrottle {
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final Wire wire;
     private final ArrayDeque<String> waiting = new ArrayDeque<>();
     private final Runnable goOn = this::goOn;
@@ -21,7 +21,7 @@ final class MessageThrottle {
     private Runnable whenClosed = () -> {};
     private boolean closed;
 
-    MessageThrottle(Backlog backlog, Wire wire) {
+    MessageThrottle(InputScheduler backlog, Wire wire) {
         this.share = backlog.share(wire.memory());
         this.wire = wire;
     }
@@ -39,10 +39,10 @@ final class MessageThrottle {
         }
         if (waiting.isEmpty()) {
             wire.read(false);
-            share.goOnLater(goOn);
+            share.continueLater(goOn);
         }
         waiting.addLast(message);
-        wire.inflow().hold(message.length());
+        wire.inflow().charge(message.length());
     }
 
     private void serve(String message) {
@@ -54,17 +54,17 @@ final class MessageThrottle {
         try {
             while (!waiting.isEmpty() && share.admits()) {
                 String message = waiting.removeFirst();
-                wire.inflow().hold(-message.length());
+                wire.inflow().charge(-message.length());
                 serve(message);
             }
         } finally {
-            goOnLater();
+            continueLater();
         }
     }
 
-    private void goOnLater() {
+    private void continueLater() {
         if (!waiting.isEmpty()) {
-            share.goOnLater(goOn);
+            share.continueLater(goOn);
         } else if (closed) {
             whenClosed.run();
         } else {

@@ -173,26 +173,27 @@ public final class ChargedInflow implements Inflow {
 
     @Override
     public boolean postpone(long bytes, long waitingBytes) {
-        hold(bytes);
+        charge(bytes);
         return !memory.received().isExhausted()
                 && (waitingBytes <= MAX_POSTPONED_BYTES || !memory.received().isOver());
     }
 
     @Override
-    public void hold(long bytes) {
+    public void charge(long bytes) {
         heldBytes += bytes;
         memory.received().add(bytes);
     }
 
     @Override
-    public boolean isHolding() {
+    public boolean hasChargedBytes() {
         return heldBytes > 0;
     }
 
     @Override
     public boolean hasRoomFor(long bytes) {
         return !memory.received().lacksBudgetFor(bytes)
-                && (heldBytes <= BatchSender.HELD_BYTES || !memory.received().lacksHeapFor(bytes));
+                && (heldBytes <= BatchSender.MAX_BUFFERED_BYTES
+                        || !memory.received().lacksHeapFor(bytes));
     }
 
     @Override

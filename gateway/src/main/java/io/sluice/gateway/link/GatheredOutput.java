@@ -5,8 +5,8 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gateway.spi.LinkMeters;
+import io.sluice.gateway.spi.LoopTurn;
 import io.sluice.gateway.spi.Outflow;
-import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.spi.Wire;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class GatheredOutput implements FrameOutput {
     private static final int LARGEST_FIRST_BUFFER_BYTES = 64 * 1024;
 
     private final Wire wire;
-    private final Turn turn;
+    private final LoopTurn turn;
     private final LinkMeters meters;
     private final Outflow outflow;
     private final Runnable flush = this::flush;
@@ -31,7 +31,7 @@ public final class GatheredOutput implements FrameOutput {
 
     private record InsertedBytes(int at, ByteBuf bytes) {}
 
-    public GatheredOutput(Wire wire, Turn turn, LinkMeters meters) {
+    public GatheredOutput(Wire wire, LoopTurn turn, LinkMeters meters) {
         this.wire = wire;
         this.turn = turn;
         this.meters = meters;

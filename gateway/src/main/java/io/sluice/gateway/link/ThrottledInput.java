@@ -2,9 +2,9 @@ package io.sluice.gateway.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.FrameInput;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.spi.Wire;
@@ -29,7 +29,7 @@ public final class ThrottledInput implements FrameInput {
     private final ClientConnection connection;
     private final LinkMeters meters;
     private final Framing framing;
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final Timers timers;
     private ByteBuf rest = Unpooled.EMPTY_BUFFER;
     private int postponedBytes;
@@ -48,7 +48,7 @@ public final class ThrottledInput implements FrameInput {
             ClientConnection connection,
             LinkMeters meters,
             Framing framing,
-            Backlog backlog,
+            InputScheduler backlog,
             Timers timers) {
         this.wire = wire;
         this.connection = connection;
@@ -163,7 +163,7 @@ public final class ThrottledInput implements FrameInput {
         int moreBytes = bytes - grantedBytes - heldBytes;
         heldBytes += moreBytes;
         if (moreBytes <= 0 || boundedByWire) {
-            wire.inflow().hold(moreBytes);
+            wire.inflow().charge(moreBytes);
         } else if (!wire.inflow().postpone(moreBytes, heldBytes)) {
             overloaded();
         }
@@ -172,7 +172,7 @@ public final class ThrottledInput implements FrameInput {
     private void schedule() {
         if (!scheduled && (postponedBytes > 0 && pauseCount == 0 || patient && !ended && isServed())) {
             scheduled = true;
-            share.goOnLater(() -> Guard.serve(wire, this::goOn));
+            share.continueLater(() -> Guard.serve(wire, this::goOn));
         }
     }
 

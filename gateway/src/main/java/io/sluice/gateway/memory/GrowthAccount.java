@@ -78,7 +78,7 @@ public final class GrowthAccount {
         }
         if (!awaitsTurn) {
             awaitsTurn = true;
-            throttle.goOnLater(account.tenant().id(), this::takeTurn);
+            throttle.continueLater(account.tenant().id(), this::takeTurn);
         }
         return true;
     }
@@ -158,7 +158,7 @@ public final class GrowthAccount {
     }
 
     /** Whether its tenant was denied memory during its loan. @param isShared several clients use this account */
-    public boolean holdsUpTenant(boolean isShared) {
+    public boolean blocksTenant(boolean isShared) {
         return loan.holdsUp(account.tenant(), isShared);
     }
 

@@ -13,7 +13,7 @@ public interface GrowthThrottle {
         public void grows(long tenantId, long bytes) {}
 
         @Override
-        public void goOnLater(long tenantId, Runnable task) {
+        public void continueLater(long tenantId, Runnable task) {
             throw new IllegalStateException("nothing waits where all is admitted");
         }
     };
@@ -25,5 +25,5 @@ public interface GrowthThrottle {
     void grows(long tenantId, long bytes);
 
     /** Runs the task in a later turn, after {@link #admits} has answered false. */
-    void goOnLater(long tenantId, Runnable task);
+    void continueLater(long tenantId, Runnable task);
 }

@@ -1,7 +1,7 @@
 package io.sluice.gateway.read;
 
 import io.sluice.gateway.memory.BufferAccount;
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.StreamReader.Sink;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.queuegroups.api.StreamPage.Part;
@@ -33,7 +33,7 @@ final class PageRead {
     final Sink sink;
     private final ReadScope scope;
     private final BufferAccount memory;
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final int weight;
     private final int maxBytes;
     private final Runnable resume = this::proceed;
@@ -64,7 +64,7 @@ final class PageRead {
         this.scope = scope;
         this.sink = sink;
         this.memory = scope.peer().memory().unsent();
-        this.share = scope.loop().backlog().share(scope.peer().memory());
+        this.share = scope.loop().inputScheduler().share(scope.peer().memory());
         this.weight = plan.weight();
         this.maxBytes = maxBytes;
         this.heldBytes = COPIES * plan.maxBytes();
@@ -120,7 +120,7 @@ final class PageRead {
         } else if (share.admits()) {
             finishHere(open, listener);
         } else {
-            share.goOnLater(resume);
+            share.continueLater(resume);
         }
     }
 

@@ -36,7 +36,7 @@ final class ReadPlan {
             limit(step(tenant.limits().deliverMessages()), step(tenant.limits().deliverBytes()));
         }
         for (PolledStream stream : ready) {
-            ClientConnection.BatchRoom step = SessionRules.step(stream.rules);
+            ClientConnection.BatchLimit step = SessionRules.step(stream.rules);
             limit(step.count(), step.bytes());
         }
         long mostBytes = Math.min(maxBytes, stepBytes);

@@ -209,7 +209,10 @@ public final class StreamWaits {
                     .computeIfAbsent(
                             scope.tenantId(),
                             id -> new WakeQueue(
-                                    scope.loop().backlog().share(scope.peer().memory()), () -> wakeQueues.remove(id)))
+                                    scope.loop()
+                                            .inputScheduler()
+                                            .share(scope.peer().memory()),
+                                    () -> wakeQueues.remove(id)))
                     .add(waiter::wake);
         }
     }

@@ -1,7 +1,7 @@
 package io.sluice.gateway.read;
 
-import io.sluice.gateway.spi.Backlog;
-import io.sluice.gateway.turn.TurnTasks;
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
+import io.sluice.gateway.spi.InputScheduler;
 import java.util.ArrayDeque;
 
 /**
@@ -12,13 +12,13 @@ import java.util.ArrayDeque;
  */
 final class WakeQueue {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final Runnable whenEmpty;
     private final Runnable proceed = this::proceed;
     private boolean started;
 
     /** @param whenEmpty runs once, after the last task. The queue must not be used afterwards */
-    WakeQueue(Backlog.Share share, Runnable whenEmpty) {
+    WakeQueue(InputScheduler.Share share, Runnable whenEmpty) {
         this.share = share;
         this.whenEmpty = whenEmpty;
     }
@@ -44,12 +44,12 @@ final class WakeQueue {
         if (tasks.isEmpty()) {
             whenEmpty.run();
         } else {
-            share.goOnLater(proceed);
+            share.continueLater(proceed);
         }
     }
 
     private void runNext() {
-        TurnTasks.runOne(tasks.remove());
+        EndOfTurnTasks.runOne(tasks.remove());
         share.served(1, 0);
     }
 }

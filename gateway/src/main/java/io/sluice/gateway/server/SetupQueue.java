@@ -1,6 +1,6 @@
 package io.sluice.gateway.server;
 
-import io.sluice.gateway.turn.RoundRobinTasks;
+import io.sluice.gateway.scheduling.RoundRobinTasks;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -56,7 +56,7 @@ final class ClientDelayTracker {
 
     private boolean isDelayedNow() {
         return !scope.peer.isRead()
-                || scope.peer.inflow().isHolding()
+                || scope.peer.inflow().hasChargedBytes()
                 || !producers.opening().isEmpty()
                 || producers.open().stream().anyMatch(each -> each.awaitsCredit() || each.room() <= 0);
     }

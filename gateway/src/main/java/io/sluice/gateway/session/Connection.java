@@ -383,8 +383,8 @@ final class Connection implements ClientConnection, ClientList.Listed {
     }
 
     @Override
-    public BatchRoom batchRoom() {
-        return acceptedLogin == null ? new BatchRoom(1, 0) : acceptedLogin.batchLimit(tenant());
+    public BatchLimit batchLimit() {
+        return acceptedLogin == null ? new BatchLimit(1, 0) : acceptedLogin.batchLimit(tenant());
     }
 
     @Override

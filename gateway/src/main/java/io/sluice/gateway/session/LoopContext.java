@@ -2,8 +2,8 @@ package io.sluice.gateway.session;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 import io.sluice.gateway.api.HttpIntake;
-import io.sluice.gateway.held.HeldProducers;
-import io.sluice.gateway.held.SharedProducers;
+import io.sluice.gateway.buffered.BufferedProducers;
+import io.sluice.gateway.buffered.SharedProducers;
 import io.sluice.gateway.link.AcceptedSocket;
 import io.sluice.gateway.link.ChargedInflow;
 import io.sluice.gateway.link.ClientCertificates;
@@ -13,6 +13,8 @@ import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
 import io.sluice.gateway.read.ReadUsage;
 import io.sluice.gateway.read.StreamWaits;
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
+import io.sluice.gateway.scheduling.FairInputScheduler;
 import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.session.pull.PulledSubscriptions;
 import io.sluice.gateway.session.scope.Receipts;
@@ -21,23 +23,21 @@ import io.sluice.gateway.shards.PullReceives;
 import io.sluice.gateway.shards.ReceiptSettles;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardLink;
-import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.BatchSender;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.FrameInput;
 import io.sluice.gateway.spi.FrameOutput;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Inflow;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.spi.LinkTraits;
+import io.sluice.gateway.spi.LoopTurn;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.spi.Turn;
 import io.sluice.gateway.spi.Wire;
-import io.sluice.gateway.turn.TurnBacklog;
-import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.MessageBounds;
 import io.sluice.protocol.MessageValidator;
 import io.sluice.protocol.Partitions;
@@ -80,8 +80,8 @@ public final class LoopContext implements SessionLoop {
     private final ReceiptSettles receipts;
     private final Timers timers;
     private final Executor executor;
-    private final Turn turn;
-    private final Backlog backlog;
+    private final LoopTurn turn;
+    private final InputScheduler backlog;
     private final HeavyTenants heavyTenants;
     private final MessageValidator narrowValidator;
     private final MessageValidator wideValidator;
@@ -106,9 +106,9 @@ public final class LoopContext implements SessionLoop {
         this.node = node;
         this.timers = timers;
         this.executor = executor;
-        this.turn = new TurnTasks(executor);
+        this.turn = new EndOfTurnTasks(executor);
         this.heavyTenants = new HeavyTenants(node.router().contention());
-        TurnBacklog turnBacklog = new TurnBacklog(turn, timers, heavyTenants);
+        FairInputScheduler turnBacklog = new FairInputScheduler(turn, timers, heavyTenants);
         this.backlog = turnBacklog;
         this.shards = new ShardLink(node.router(), index, node.directory(), timers, node.tokens()::randomNumber);
         this.readUsage = new ReadUsage(node.router(), timers);
@@ -292,19 +292,22 @@ public final class LoopContext implements SessionLoop {
     }
 
     @Override
-    public Turn turn() {
+    public LoopTurn turn() {
         return turn;
     }
 
     @Override
-    public HeldPublishers publishers(
-            ClientConnection connection, Peer peer, HeldPublishers.Callbacks responses, HeldPublishers.Bounds bounds) {
-        return new HeldProducers(connection, peer.inflow(), turn, timers, responses, bounds);
+    public BufferedPublishers publishers(
+            ClientConnection connection,
+            Peer peer,
+            BufferedPublishers.Callbacks responses,
+            BufferedPublishers.Bounds bounds) {
+        return new BufferedProducers(connection, peer.inflow(), turn, timers, responses, bounds);
     }
 
     @Override
     public BatchSender sharedSender(
-            Credential credential, Peer peer, LinkTraits traits, HeldPublishers.Callbacks responses) {
+            Credential credential, Peer peer, LinkTraits traits, BufferedPublishers.Callbacks responses) {
         return sharedProducers.sender(SharedProducers.common(credential, peer, directory()), peer, traits, responses);
     }
 
@@ -319,7 +322,7 @@ public final class LoopContext implements SessionLoop {
     }
 
     @Override
-    public Backlog backlog() {
+    public InputScheduler inputScheduler() {
         return backlog;
     }
 

@@ -25,18 +25,18 @@ import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.session.scope.SessionStateClaims;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.ClientProducer;
+import io.sluice.gateway.spi.FoundSubscription;
 import io.sluice.gateway.spi.Operations;
+import io.sluice.gateway.spi.Operations.DeclareResult;
 import io.sluice.gateway.spi.Operations.Page;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.Pull;
 import io.sluice.gateway.spi.Operations.Pulled;
-import io.sluice.gateway.spi.Operations.QueueFacts;
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Operations.SessionState;
 import io.sluice.gateway.spi.Operations.SessionStateChange;
 import io.sluice.gateway.spi.Operations.SubscribeResult;
 import io.sluice.gateway.spi.RequeueReason;
-import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.protocol.ClaimMode;
 import io.sluice.protocol.Decision;
 import io.sluice.protocol.DeclareAction;
@@ -173,7 +173,7 @@ final class Session implements Operations {
     }
 
     @Override
-    public void setPrefetch(int handle, PrefetchWish request, @Nullable Promise<Long> response) {
+    public void setPrefetch(int handle, PrefetchRequest request, @Nullable Promise<Long> response) {
         ClientConsumer consumer = findOrReportViolation(consumers::get, handle, "SET_PREFETCH");
         if (consumer != null) {
             consuming.setPrefetch(consumer, request, response);
@@ -227,7 +227,7 @@ final class Session implements Operations {
     }
 
     @Override
-    public Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue) {
+    public Future<Optional<FoundSubscription>> findSubscription(String name, String likelyQueue) {
         scope.awaitingTokens.runAllNow();
         return new SubscriptionSearch(scope, name).start(likelyQueue);
     }
@@ -266,7 +266,7 @@ final class Session implements Operations {
     }
 
     @Override
-    public Future<QueueFacts> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
+    public Future<DeclareResult> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec) {
         scope.awaitingTokens.runAllNow();
         return declarations.declare(new DeclareSession.Declare(action, queue, conditions, spec));
     }

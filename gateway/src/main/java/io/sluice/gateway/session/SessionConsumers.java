@@ -14,7 +14,7 @@ import io.sluice.gateway.session.scope.Handles;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.spi.LinkTraits.Trait;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.Resumption;
 import io.sluice.gateway.spi.Operations.SubscribeResult;
 import io.sluice.gateway.spi.Refusal;
@@ -186,7 +186,7 @@ final class SessionConsumers implements ConsumerOwner {
      * Reduces the requested prefetch to the node's limits, and passes it to the consumer. For {@code response}, see
      * {@link ClientConsumer#setPrefetch}.
      */
-    void setPrefetch(ClientConsumer consumer, PrefetchWish request, @Nullable Promise<Long> response) {
+    void setPrefetch(ClientConsumer consumer, PrefetchRequest request, @Nullable Promise<Long> response) {
         if (response != null || request.grows() || request.stops()) {
             scope.require(Features.SUBSCRIPTION_OPTIONS, "SET_PREFETCH");
         }

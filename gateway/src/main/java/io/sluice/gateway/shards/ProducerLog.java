@@ -154,7 +154,7 @@ public final class ProducerLog {
             boolean early) {
         sendSkip();
         long first = use(publish.sequenceCount());
-        ByteBuffer messages = HeldMessages.of(publish.messages());
+        ByteBuffer messages = MessageCopies.of(publish.messages());
         Payload payload = new PublishCommand(
                 opened.epoch,
                 first,

@@ -1,6 +1,6 @@
 package io.sluice.gateway.shards;
 
-import io.sluice.gateway.spi.Turn;
+import io.sluice.gateway.spi.LoopTurn;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import java.util.HashSet;
@@ -16,13 +16,13 @@ public final class PullReceives {
     private static final int REMEMBER_IDLE_MS = 1_000;
 
     private final ShardLink shards;
-    private final Turn turn;
+    private final LoopTurn turn;
     private final Long2ObjectOpenHashMap<GroupReceives> groups = new Long2ObjectOpenHashMap<>();
     private final Long2IntOpenHashMap counts = new Long2IntOpenHashMap();
     /** Idle queues whose last request has just ended. Clients that began together also end and ask again together. */
     private final Set<QueueReceives.Source> recentlyIdle = new HashSet<>();
 
-    public PullReceives(ShardLink shards, Turn turn) {
+    public PullReceives(ShardLink shards, LoopTurn turn) {
         this.shards = shards;
         this.turn = turn;
     }
@@ -75,7 +75,7 @@ public final class PullReceives {
         return shards;
     }
 
-    Turn turn() {
+    LoopTurn turn() {
         return turn;
     }
 }

@@ -1,6 +1,6 @@
 package io.sluice.gateway.shards;
 
-import io.sluice.gateway.spi.Turn;
+import io.sluice.gateway.spi.LoopTurn;
 import io.sluice.queuegroups.api.command.SettleReceiptsCommand.Settlement;
 import it.unimi.dsi.fastutil.longs.Long2IntOpenHashMap;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ public final class ReceiptSettles {
     private static final int MAX_IN_COMMAND = 2_000;
 
     private final ShardLink shards;
-    private final Turn turn;
+    private final LoopTurn turn;
     private final Long2IntOpenHashMap counts = new Long2IntOpenHashMap();
     private Map<Route, List<Waiting>> gathered = new LinkedHashMap<>();
 
@@ -32,7 +32,7 @@ public final class ReceiptSettles {
      */
     record Waiting(Settlement settlement, Consumer<@Nullable Boolean> outcome) {}
 
-    public ReceiptSettles(ShardLink shards, Turn turn) {
+    public ReceiptSettles(ShardLink shards, LoopTurn turn) {
         this.shards = shards;
         this.turn = turn;
     }

@@ -190,7 +190,7 @@ final class LinkPartition implements AdapterAppender.Appended {
             pause(session.missingTarget(number));
             return false;
         }
-        ClientConnection.BatchRoom room = session.batchRoom(target);
+        ClientConnection.BatchLimit room = session.batchLimit(target);
         int count = messages.countWithin(Math.min(maxCount, room.count()), room.bytes());
         ByteBuffer batch = messages.next(count);
         // The call may fail to open a producer, and so pause this partition.

@@ -223,14 +223,14 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
                         + " partitions, as many as the source has now";
     }
 
-    ClientConnection.BatchRoom batchRoom(LinkTarget target) {
+    ClientConnection.BatchLimit batchLimit(LinkTarget target) {
         TenantView reader = core.tenant();
         BatchThrottle throttle = core.batchThrottle();
         if (reader == null || throttle == null) {
-            return new ClientConnection.BatchRoom(1, 0);
+            return new ClientConnection.BatchLimit(1, 0);
         }
         long bytes = Math.min(pageBytes.getAsInt(), step(reader.limits().publishBytes()));
-        return new ClientConnection.BatchRoom(step(reader.limits().publishMessages()), bytes)
+        return new ClientConnection.BatchLimit(step(reader.limits().publishMessages()), bytes)
                 .within(throttle.ruleStep(target.address()));
     }
 

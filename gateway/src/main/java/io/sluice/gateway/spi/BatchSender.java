@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
  * target and flags go as one {@link Batch}, and each gets its own outcome. Outcomes may come out of order.
  *
  * <p>No publish is rejected for lack of room. When too much waits for credit, the client hears
- * {@link HeldPublishers.Answers#full}, and must stop taking publishes. <em>Confined to:</em> the client's event loop.
+ * {@link BufferedPublishers.Answers#full}, and must stop taking publishes. <em>Confined to:</em> the client's event loop.
  */
 public interface BatchSender {
     /** What may wait for one client, beside one message of any size. */
-    int HELD_BYTES = 256 * 1024;
+    int MAX_BUFFERED_BYTES = 256 * 1024;
 
     /** The outcome may be told before this returns. */
-    void publish(String group, HeldPublish publish);
+    void publish(String group, BufferedPublish publish);
 
     boolean isFull();
 

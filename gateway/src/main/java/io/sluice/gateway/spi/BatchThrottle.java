@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface BatchThrottle {
     /** Whether a batch must wait; then {@code retry} is called in its turn. If not, it must be appended at once. */
-    boolean holdsBatch(QueueAddress queue, Claim claim, int count, long bytes, Runnable retry);
+    boolean throttlesBatch(QueueAddress queue, Claim claim, int count, long bytes, Runnable retry);
 
     /** For how long a further request like that one would wait at least. */
     long batchWaitMs(QueueAddress queue, Claim claim);
 
     /** Returns how large a batch may be that keeps the pauses of the queue's limit rules short. */
-    ClientConnection.BatchRoom ruleStep(QueueAddress queue);
+    ClientConnection.BatchLimit ruleStep(QueueAddress queue);
 
     /** How the batches of one request stand with the rates. */
     final class Claim {

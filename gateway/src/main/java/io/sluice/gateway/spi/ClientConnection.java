@@ -136,9 +136,9 @@ public interface ClientConnection {
     long sessionStateIn(String group);
 
     /** The size of a batch. Its first message may exceed the bytes. */
-    record BatchRoom(long count, long bytes) {
-        public BatchRoom within(BatchRoom other) {
-            return new BatchRoom(Math.min(count, other.count), Math.min(bytes, other.bytes));
+    record BatchLimit(long count, long bytes) {
+        public BatchLimit within(BatchLimit other) {
+            return new BatchLimit(Math.min(count, other.count), Math.min(bytes, other.bytes));
         }
     }
 
@@ -146,7 +146,7 @@ public interface ClientConnection {
      * What can be published now without a refusal for a rate; a count of 0 means to wait. Credit does not promise that,
      * since credit that was not used at once has no tokens behind it.
      */
-    BatchRoom batchRoom();
+    BatchLimit batchLimit();
 
     /**
      * Where a growing prefetch starts that the client did not ask for: at {@link LinkTraits#usualPrefetch}, or lower

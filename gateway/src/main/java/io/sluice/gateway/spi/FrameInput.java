@@ -3,7 +3,7 @@ package io.sluice.gateway.spi;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Cuts a client's bytes into frames that begin with their size. It keeps to the {@link Backlog}, charges the
+ * Cuts a client's bytes into frames that begin with their size. It keeps to the {@link InputScheduler}, charges the
  * {@link Inflow}, and calls {@link ClientConnection#received}. Pass it to {@link Wire#open}.
  *
  * <p><em>Confined to:</em> the connection's event loop.

@@ -33,8 +33,8 @@ public record GrowthCharge(GrowthAccount account) {
         return account.isLoanAwaited();
     }
 
-    public boolean holdsUpTenant(boolean isShared) {
-        return account.holdsUpTenant(isShared);
+    public boolean blocksTenant(boolean isShared) {
+        return account.blocksTenant(isShared);
     }
 
     public boolean isClosed() {

@@ -36,7 +36,7 @@ public interface Inflow {
     void rest(int ms);
 
     /**
-     * Charges what was read and has to wait until it is worked off; {@link #hold} gives it back.
+     * Charges what was read and has to wait until it is worked off; {@link #charge} gives it back.
      *
      * @param waitingBytes all that waits of this connection, these bytes included
      * @return false if the connection must end, since its tenant holds what others need
@@ -44,10 +44,10 @@ public interface Inflow {
     boolean postpone(long bytes, long waitingBytes);
 
     /** Charges what a protocol holds of whole messages; less than 0 gives back. */
-    void hold(long bytes);
+    void charge(long bytes);
 
-    /** Whether anything is charged by {@link #hold} or {@link #postpone} now. */
-    boolean isHolding();
+    /** Whether anything is charged by {@link #charge} or {@link #postpone} now. */
+    boolean hasChargedBytes();
 
     /** Whether the tenant would stay within its share if so much more were held. */
     boolean hasRoomFor(long bytes);

@@ -39,14 +39,18 @@ public interface LoopServices {
      * @param peer of the connection's link
      * @param bounds of publishes that wait for credit
      */
-    HeldPublishers publishers(
-            ClientConnection connection, Peer peer, HeldPublishers.Callbacks responses, HeldPublishers.Bounds bounds);
+    BufferedPublishers publishers(
+            ClientConnection connection,
+            Peer peer,
+            BufferedPublishers.Callbacks responses,
+            BufferedPublishers.Bounds bounds);
 
     /**
      * Publishes for a client that has logged in with this credential, over producers that it shares with the loop's
      * other such clients. Their connection is internal.
      */
-    BatchSender sharedSender(Credential credential, Peer peer, LinkTraits traits, HeldPublishers.Callbacks responses);
+    BatchSender sharedSender(
+            Credential credential, Peer peer, LinkTraits traits, BufferedPublishers.Callbacks responses);
 
     FrameInput input(Wire wire, ClientConnection connection, LinkMeters meters, FrameInput.Framing framing);
 
@@ -56,10 +60,10 @@ public interface LoopServices {
     boolean isReceiptOf(long tenantId, long queueId, byte[] receipt);
 
     /** What waits for the end of the loop's turn. */
-    Turn turn();
+    LoopTurn turn();
 
     /** Bounds what a turn of the loop serves of clients that send very much. */
-    Backlog backlog();
+    InputScheduler inputScheduler();
 
     Timers timers();
 

@@ -61,7 +61,7 @@ public interface Operations {
      * @param grows whether it grows up to the count as it is used
      * @param stops whether no delivery follows, for good. The consumer keeps its unacked messages
      */
-    record PrefetchWish(int count, int bytes, boolean grows, boolean stops) {}
+    record PrefetchRequest(int count, int bytes, boolean grows, boolean stops) {}
 
     /**
      * Where a consumer of a lost connection stands.
@@ -85,7 +85,7 @@ public interface Operations {
     record Page(long next, List<Item> items) {}
 
     /** A queue as a declaration found or left it. */
-    record QueueFacts(boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec) {}
+    record DeclareResult(boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec) {}
 
     /** @param state its entries */
     record SessionState(long id, boolean resumed, Map<String, String> state) {}
@@ -127,9 +127,9 @@ public interface Operations {
      * @param response gets the last tag of the earlier prefetch; nothing if it is replaced, or the consumer ends.
      *     Without one, a refusal for the tenant's quota is told as {@link ClientLink#throttled}
      */
-    void setPrefetch(int handle, PrefetchWish wish, @Nullable Promise<Long> response);
+    void setPrefetch(int handle, PrefetchRequest wish, @Nullable Promise<Long> response);
 
-    default Future<Long> awaitPrefetch(int handle, PrefetchWish wish) {
+    default Future<Long> awaitPrefetch(int handle, PrefetchRequest wish) {
         Promise<Long> response = Promise.promise();
         setPrefetch(handle, wish, response);
         return response.future();
@@ -154,7 +154,7 @@ public interface Operations {
     Future<Page> browse(String queue, long after, int maxMessages, String where);
 
     /** @param conditions bits of {@link DeclareAction} */
-    Future<QueueFacts> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec);
+    Future<DeclareResult> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec);
 
     Future<Void> changeRouting(String group, RoutingChange change);
 
@@ -206,7 +206,7 @@ public interface Operations {
      *
      * @param likelyQueue is searched first, or empty
      */
-    Future<Optional<SubscriptionPlace>> findSubscription(String name, String likelyQueue);
+    Future<Optional<FoundSubscription>> findSubscription(String name, String likelyQueue);
 
     /**
      * Completes with the lowest offset that a durable subscription has not acked, or with 0 if there is no such

@@ -42,7 +42,7 @@ public interface Peer {
     }
 
     /** Charges HTTP answers that the client has not read yet; less than 0 gives back. */
-    default void holdUnsent(long bytes) {
+    default void chargeUnsent(long bytes) {
         memory().unsent().add(bytes);
     }
 

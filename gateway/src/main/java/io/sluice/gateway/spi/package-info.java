@@ -10,7 +10,7 @@
  *       {@code FrameInput} and {@code FrameOutput} cut input and gather output, within turns and memory.
  *   <li>Log the client in with {@code ClientConnection.open}, and call its operations through {@code ask} and
  *       {@code run}.
- *   <li>Publish through a {@code ClientProducer}, or through {@code HeldPublishers} if clients know no credit.
+ *   <li>Publish through a {@code ClientProducer}, or through {@code BufferedPublishers} if clients know no credit.
  *   <li>Announce each write to the wire's {@code Outflow}, and charge input that is kept to its {@code Inflow}. So no
  *       buffer grows with what a client sends or does not read.
  * </ol>

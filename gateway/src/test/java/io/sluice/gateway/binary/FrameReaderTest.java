@@ -8,13 +8,13 @@ import io.netty.buffer.Unpooled;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
+import io.sluice.gateway.scheduling.FairInputScheduler;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.LinkMeters;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
 import io.sluice.gateway.testkit.NoConnection;
-import io.sluice.gateway.turn.TurnBacklog;
-import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.protocol.frame.Frame;
 import io.sluice.protocol.frame.FrameEncoder;
 import io.sluice.protocol.frame.SetPrefetch;
@@ -28,15 +28,15 @@ import org.junit.jupiter.api.Test;
 final class FrameReaderTest {
     private static final int FLOOD = 5_000;
     private static final int FRAME_NS = 1_000;
-    private static final int FRAMES_OF_A_TURN = (int) TurnBacklog.TURN_NS / FRAME_NS;
-    private static final int FRAMES_OF_A_CLIENT = FRAMES_OF_A_TURN / TurnBacklog.CLIENTS_PER_TURN;
+    private static final int FRAMES_OF_A_TURN = (int) FairInputScheduler.TURN_NS / FRAME_NS;
+    private static final int FRAMES_OF_A_CLIENT = FRAMES_OF_A_TURN / FairInputScheduler.CLIENTS_PER_TURN;
 
     private final ManualLoop time = new ManualLoop();
     private final ClientMemory node = ClientMemory.of(64 << 20);
     private final MemoryWaiters waiters = new MemoryWaiters(time::after);
     private final Contention contention = new Contention(time::nowNs);
     private final HeavyTenants heavy = new HeavyTenants(contention);
-    private final Backlog backlog = new TurnBacklog(new TurnTasks(time), time, heavy);
+    private final InputScheduler backlog = new FairInputScheduler(new EndOfTurnTasks(time), time, heavy);
     private final List<Client> served = new ArrayList<>();
     private int frameNs = FRAME_NS;
 
@@ -164,7 +164,7 @@ final class FrameReaderTest {
     /** As on a busy machine, or in a virtual machine that has compiled nothing yet. */
     @Test
     void slowFramesMakeNoLongTurns() {
-        frameNs = (int) TurnBacklog.TURN_NS;
+        frameNs = (int) FairInputScheduler.TURN_NS;
         IntStream.range(0, 50).forEach(i -> new Client().send(0, 10));
         time.run();
         served.clear();
@@ -184,7 +184,7 @@ final class FrameReaderTest {
         Client light = new Client().of(2).send(0, 1_000);
         time.run();
         served.clear();
-        time.take(40 * TurnBacklog.TURN_NS);
+        time.take(40 * FairInputScheduler.TURN_NS);
         time.pass(0);
         assertThat(served).filteredOn(flood::equals).hasSize(FRAMES_OF_A_CLIENT);
         assertThat(light.numbers).hasSize(1_000);
@@ -256,7 +256,7 @@ final class FrameReaderTest {
         for (int ms = 0; ms < 1_000; ms++) {
             contention.recordRequest(2);
             contention.stepTook(20 * Contention.SLOW_STEP_NS);
-            heavy.recordWork(TurnBacklog.TURN_NS);
+            heavy.recordWork(FairInputScheduler.TURN_NS);
             if (ms == 0) {
                 assertThat(waiting.send(0, 1).numbers).isEmpty();
             }

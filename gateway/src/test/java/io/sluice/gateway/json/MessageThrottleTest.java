@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
+import io.sluice.gateway.scheduling.FairInputScheduler;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
-import io.sluice.gateway.turn.TurnBacklog;
-import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
@@ -23,8 +23,8 @@ final class MessageThrottleTest {
     private static final int MESSAGES = 30;
 
     private final ManualLoop time = new ManualLoop();
-    private final Backlog backlog =
-            new TurnBacklog(new TurnTasks(time), time, new HeavyTenants(new Contention(time::nowNs)));
+    private final InputScheduler backlog =
+            new FairInputScheduler(new EndOfTurnTasks(time), time, new HeavyTenants(new Contention(time::nowNs)));
     private final ClientMemory node = ClientMemory.of(1 << 20);
 
     private final class Client {
@@ -36,7 +36,7 @@ final class MessageThrottleTest {
             throttle.serve(
                     message -> {
                         served.add(message);
-                        time.take(TurnBacklog.TURN_NS / TurnBacklog.CLIENTS_PER_TURN / 10);
+                        time.take(FairInputScheduler.TURN_NS / FairInputScheduler.CLIENTS_PER_TURN / 10);
                     },
                     () -> served.add("end"));
         }

@@ -2,7 +2,7 @@ package io.sluice.gateway.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.InputScheduler;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class WakeQueueTest {
 
     private final WakeQueue queue = new WakeQueue(new CountedShare(), () -> empty = true);
 
-    private final class CountedShare implements Backlog.Share {
+    private final class CountedShare implements InputScheduler.Share {
         @Override
         public boolean admits() {
             return admittedCount-- > 0;
@@ -35,7 +35,7 @@ class WakeQueueTest {
         }
 
         @Override
-        public void goOnLater(Runnable part) {
+        public void continueLater(Runnable part) {
             laterTurns.add(part);
         }
     }

@@ -222,7 +222,7 @@ final class FlowTest {
     private long creditAfterAFlood(Client client, int handle, int earlierFloods, int usageBytesEach) {
         int count = 200 * (earlierFloods + 1);
         for (int sequence = 200 * earlierFloods + 1; sequence <= count; sequence++) {
-            harness.loop.backlog().share(client.link.memory).served(0, usageBytesEach);
+            harness.loop.inputScheduler().share(client.link.memory).served(0, usageBytesEach);
             client.send(TestClient.publish(handle, sequence, "created", KILOBYTE));
         }
         assertThat(client.link.all(Reject.class)).isEmpty();

@@ -3,8 +3,8 @@ package io.sluice.gateway.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.Harness.Client;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.testkit.FakeGate;
 import io.sluice.gateway.testkit.FakeLink;
@@ -222,19 +222,19 @@ final class HoldsTest {
         Client client = connect(0);
         List<byte[]> receipts = List.of(pull(client));
         gate.publishWaitNs = 5_000_000_000L;
-        HeldPublishers.Callbacks ignored = new HeldPublishers.Callbacks() {
+        BufferedPublishers.Callbacks ignored = new BufferedPublishers.Callbacks() {
             @Override
-            public void confirmed(HeldPublish publish) {}
+            public void confirmed(BufferedPublish publish) {}
 
             @Override
-            public void rejected(HeldPublish publish, Refusal refusal) {}
+            public void rejected(BufferedPublish publish, Refusal refusal) {}
         };
-        HeldPublishers publishers = harness.loop.publishers(
-                client.connection, client.link.peer(), ignored, HeldPublishers.Bounds.ofBytes(1_000));
+        BufferedPublishers publishers = harness.loop.publishers(
+                client.connection, client.link.peer(), ignored, BufferedPublishers.Bounds.ofBytes(1_000));
         var result = TestClient.publish(0, 1, "created", "result").messages();
         publishers.publish(
-                new HeldPublishers.ProducerName("orders", ""),
-                new HeldPublish(null, HeldPublish.to("created"), 0, 0, receipts, result, null));
+                new BufferedPublishers.ProducerName("orders", ""),
+                new BufferedPublish(null, BufferedPublish.to("created"), 0, 0, receipts, result, null));
 
         pass(client, 4_000);
         assertThat(keepCount()).isEqualTo(2);

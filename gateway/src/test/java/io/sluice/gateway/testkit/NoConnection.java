@@ -118,8 +118,8 @@ public abstract class NoConnection implements ClientConnection {
     }
 
     @Override
-    public BatchRoom batchRoom() {
-        return new BatchRoom(Long.MAX_VALUE, Long.MAX_VALUE);
+    public BatchLimit batchLimit() {
+        return new BatchLimit(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     @Override

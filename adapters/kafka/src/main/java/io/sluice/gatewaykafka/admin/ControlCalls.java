@@ -1,20 +1,20 @@
 package io.sluice.gatewaykafka.admin;
 
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.spi.session.ControlQueue;
+import io.sluice.gateway.spi.session.QueueChangeScheduler;
 import io.sluice.gatewaykafka.link.KafkaClient;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** Passes the changes of topics on one event loop through a {@link ControlQueue}. <em>Confined to:</em> the loop. */
+/** Passes the changes of topics on one event loop through a {@link QueueChangeScheduler}. <em>Confined to:</em> the loop. */
 final class ControlCalls {
     /** Clients give up after 30 seconds. */
     static final int WAIT_MS = 20_000;
 
-    private final ControlQueue<AdminOutcome> queue;
+    private final QueueChangeScheduler<AdminOutcome> queue;
 
     ControlCalls(Timers timers) {
-        this.queue = new ControlQueue<>(
+        this.queue = new QueueChangeScheduler<>(
                 timers,
                 AdminOutcome::isOpen,
                 AdminOutcome.again("earlier changes took too long: send the request again"));

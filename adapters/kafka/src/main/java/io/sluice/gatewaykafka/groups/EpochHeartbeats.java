@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.groups;
 
-import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewaykafka.groups.coordinator.GroupCoordinators;
 import io.sluice.gatewaykafka.groups.coordinator.GroupRefusal;
 import io.sluice.gatewaykafka.groups.epochs.AssignedPartition;
@@ -94,7 +94,7 @@ record EpochHeartbeats(GroupCoordinators coordinators) implements KafkaHandler {
         } else if (assignor != null && beat.details().assignor() == null) {
             return BeatOutcome.refused(
                     KafkaError.UNSUPPORTED_ASSIGNOR,
-                    "there is no assignor '" + RefusalTexts.printable(assignor)
+                    "there is no assignor '" + RefusalEventLimiter.printable(assignor)
                             + "': set group.remote.assignor to uniform or range");
         }
         TopicLookup lookup = client.topics();

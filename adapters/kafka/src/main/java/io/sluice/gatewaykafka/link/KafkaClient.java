@@ -4,7 +4,7 @@ import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LoopServices;
 import io.sluice.gateway.spi.Peer;
 import io.sluice.gateway.spi.session.AdapterSession;
-import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewaykafka.topics.TopicLookup;
 import io.sluice.gatewaykafka.wire.ClientSoftware;
 import io.sluice.protocol.FormatFeature;
@@ -85,7 +85,7 @@ public interface KafkaClient {
 
     /** Leaves an event for a wait that the client's own timeout has ended. @param text one of a few, with the remedy */
     default void reportTimeout(String text) {
-        String subject = RefusalTexts.printable(clientId().isEmpty() ? peer().remoteHost() : clientId());
+        String subject = RefusalEventLimiter.printable(clientId().isEmpty() ? peer().remoteHost() : clientId());
         services().reportTimeout(principal().tenant(), subject, "Kafka client: " + text + ".");
     }
 

@@ -1,10 +1,10 @@
 package io.sluice.gatewaykafka.produce;
 
 import io.sluice.config.OverdraftPurpose;
-import io.sluice.gateway.spi.Backlog;
 import io.sluice.gateway.spi.BatchSender;
 import io.sluice.gateway.spi.BatchThrottle.Claim;
 import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.AdapterAppender;
 import io.sluice.gatewaykafka.link.KafkaClient;
@@ -75,7 +75,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     final TransactionRecheck rechecks;
     private final RecordDecoder decoder;
     private final HashAllowance allowance;
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final RequestAges ages;
     private final HeapCharge heap;
     private final Map<ProduceLane.Key, ProduceLane> lanes = new HashMap<>(2);
@@ -110,7 +110,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         this.decoder = decoder;
         this.producerId = producerId;
         this.appender = client.gateway().appender(this);
-        this.share = client.services().backlog().share(client.peer().memory());
+        this.share = client.services().inputScheduler().share(client.peer().memory());
         this.heap = client.heap().part(CLIENT_BYTES);
         this.refuseUntilNs = client.services().timers().nowNs();
         this.ages = new RequestAges(refuseUntilNs);
@@ -274,9 +274,9 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         long freedBytes = waitingBytes - (arriving ? calls.getLast().heapBytes() : 0);
         boolean full = calls.size() >= MAX_CALLS
                 || freedBytes >= MAX_WAITING_BYTES
-                || freedBytes >= BatchSender.HELD_BYTES
+                || freedBytes >= BatchSender.MAX_BUFFERED_BYTES
                         && (calls.size() > Stamp.REMEMBERED_BATCHES
-                                || !client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES));
+                                || !client.peer().inflow().hasRoomFor(BatchSender.MAX_BUFFERED_BYTES));
         if (full != paused) {
             paused = full;
             pausedNs = nowNs();
@@ -299,7 +299,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
             sendScheduled = false;
             send();
         } else {
-            share.goOnLater(this::sendInTurn);
+            share.continueLater(this::sendInTurn);
         }
     }
 
@@ -332,14 +332,15 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         inflatedBytes = 0;
         if (!hasTime && !ready.isEmpty() && !sendScheduled) {
             sendScheduled = true;
-            share.goOnLater(this::sendInTurn);
+            share.continueLater(this::sendInTurn);
         }
         pauseIfFull();
     }
 
     private boolean hasRoom() {
-        return underWayBytes < BatchSender.HELD_BYTES
-                || underWayBytes < MAX_UNDER_WAY_BYTES && client.peer().inflow().hasRoomFor(BatchSender.HELD_BYTES);
+        return underWayBytes < BatchSender.MAX_BUFFERED_BYTES
+                || underWayBytes < MAX_UNDER_WAY_BYTES
+                        && client.peer().inflow().hasRoomFor(BatchSender.MAX_BUFFERED_BYTES);
     }
 
     /** Whether credit and rates allow the batch now. */
@@ -478,7 +479,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private void hold(long bytes) {
         if (!client.gateway().hasEnded()) {
             waitingBytes += bytes;
-            client.peer().inflow().hold(bytes);
+            client.peer().inflow().charge(bytes);
         }
     }
 
@@ -502,7 +503,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     private void close() {
-        client.peer().inflow().hold(-waitingBytes);
+        client.peer().inflow().charge(-waitingBytes);
         waitingBytes = 0;
         calls.clear();
         busy.clear();

@@ -1,14 +1,14 @@
 package io.sluice.gatewaykafka.records;
 
-import io.sluice.gateway.spi.session.Inflation;
-import io.sluice.gateway.spi.session.Inflation.Codec;
+import io.sluice.gateway.spi.session.Decompressor;
+import io.sluice.gateway.spi.session.Decompressor.Codec;
 import io.sluice.gateway.spi.session.ScratchBytes;
 import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 
 /** Decompresses the records of a batch by its codec. <em>Confined to:</em> one thread. */
 final class BatchInflation {
-    private final Inflation inflation = new Inflation();
+    private final Decompressor inflation = new Decompressor();
 
     /** @param in has an array, and is used up */
     void inflate(int codec, ByteBuffer in, ScratchBytes<BadBatch> out) throws BadBatch {

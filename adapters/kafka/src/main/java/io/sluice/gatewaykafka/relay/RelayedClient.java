@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.relay;
 
-import io.sluice.gateway.spi.Backlog;
+import io.sluice.gateway.spi.InputScheduler;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.LinkTraits.Trait;
 import io.sluice.gateway.spi.Login;
@@ -42,7 +42,7 @@ final class RelayedClient implements KafkaClient, AdapterClient {
     private final ConnectionHold hold;
     private final GroupRelay.Events events;
     private final AdapterSession gateway;
-    private final Backlog.Share share;
+    private final InputScheduler.Share share;
     private final Map<Class<?>, Object> states = new IdentityHashMap<>(1);
     private final List<Runnable> closeTasks = new ArrayList<>(1);
 
@@ -58,7 +58,7 @@ final class RelayedClient implements KafkaClient, AdapterClient {
         this.hold = hold;
         this.events = events;
         this.gateway = new AdapterSession(services, services.peer(request.host()), TRAITS, this);
-        this.share = services.backlog().share(gateway.peer.memory());
+        this.share = services.inputScheduler().share(gateway.peer.memory());
     }
 
     /** False if this node serves no clients now, or not this tenant. */
@@ -83,7 +83,7 @@ final class RelayedClient implements KafkaClient, AdapterClient {
                     request.body().length
                             + RequestCosts.timedBytes(services.timers().nowNs() - startNs));
         } else {
-            share.goOnLater(() -> inTurn(task));
+            share.continueLater(() -> inTurn(task));
         }
     }
 

@@ -2,7 +2,7 @@ package io.sluice.gatewaypulsar.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.sluice.gateway.spi.session.Inflation.Codec;
+import io.sluice.gateway.spi.session.Decompressor.Codec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;

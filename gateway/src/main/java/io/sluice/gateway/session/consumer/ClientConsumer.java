@@ -2,7 +2,7 @@ package io.sluice.gateway.session.consumer;
 
 import io.sluice.gateway.flow.Prefetch;
 import io.sluice.gateway.spi.ConsumerControl;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.protocol.frame.Ranges;
 import io.sluice.queuegroups.api.command.ReturnReason;
 import io.sluice.queuegroups.api.command.SettleCommand.Outcome;
@@ -64,7 +64,7 @@ public interface ClientConsumer extends ConsumerControl {
      *     by a refusal; null if the client expects no response. It never completes if the consumer ends first, or if
      *     another request with a response replaces it
      */
-    void setPrefetch(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> response);
+    void setPrefetch(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> response);
 
     /** Sends the waiting deliveries, since the link accepts data again. */
     void onWritable();

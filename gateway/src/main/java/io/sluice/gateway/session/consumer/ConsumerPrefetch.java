@@ -6,7 +6,7 @@ import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.ConsumerCommands;
 import io.sluice.gateway.shards.RetransmissionTimer;
 import io.sluice.gateway.spi.ClientLink.Throttling;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.SetPrefetchCommand;
@@ -76,7 +76,7 @@ public final class ConsumerPrefetch {
      * @param bounded that prefetch, reduced to the node's limits
      */
     public record Change(
-            PrefetchWish request,
+            PrefetchRequest request,
             Prefetch bounded,
             @Nullable Promise<Long> response) {}
 
@@ -108,7 +108,7 @@ public final class ConsumerPrefetch {
     }
 
     /** Applies a client's request; see {@link ClientConsumer#setPrefetch}. */
-    void change(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> awaited) {
+    void change(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> awaited) {
         halted |= request.stops();
         boolean growing = !halted && request.grows();
         int count = halted ? 0 : (growing ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();
@@ -176,8 +176,8 @@ public final class ConsumerPrefetch {
     public Change takeLastChange() {
         Promise<Long> due = response;
         response = null;
-        PrefetchWish last =
-                new PrefetchWish(unlimited ? Integer.MAX_VALUE : requestedCount, current.bytes(), grows, halted);
+        PrefetchRequest last =
+                new PrefetchRequest(unlimited ? Integer.MAX_VALUE : requestedCount, current.bytes(), grows, halted);
         return new Change(last, new Prefetch(requestedCount, current.bytes()), due);
     }
 

@@ -13,7 +13,7 @@ import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.SettleBatcher;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.LinkTraits.Trait;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.SubscribeResult;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.trace.ConsumerTrace;
@@ -223,7 +223,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     @Override
-    public void setPrefetch(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> response) {
+    public void setPrefetch(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> response) {
         if (state == State.ACTIVE) {
             prefetch.change(request, bounded, response);
             updatePrefetch();

@@ -444,7 +444,7 @@ public final class Deliveries {
      * least one.
      */
     private static int countWithinRules(Delivered run, List<RuleGate> rules) {
-        ClientConnection.BatchRoom step = SessionRules.step(rules);
+        ClientConnection.BatchLimit step = SessionRules.step(rules);
         long byBytes = step.bytes() * run.count() / Math.max(1, run.messages().remaining());
         return (int) Math.max(1, Math.min(step.count(), byBytes));
     }

@@ -6,7 +6,7 @@ import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
 import io.sluice.gateway.shards.Route;
 import io.sluice.gateway.shards.ShardCall;
-import io.sluice.gateway.spi.Operations.QueueFacts;
+import io.sluice.gateway.spi.Operations.DeclareResult;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.DeadLetterRoute;
 import io.sluice.protocol.DeclareAction;
@@ -51,7 +51,7 @@ public final class DeclareSession {
      * Checks a declaration, and sends it when the tenant's rate of operations allows. For an exclusive queue, first
      * claims a session state in the group if the connection has none. Refusals of the gateway's own checks are thrown.
      */
-    public Future<QueueFacts> declare(Declare declare) {
+    public Future<DeclareResult> declare(Declare declare) {
         scope.require(Features.PRESENCES, "DECLARE");
         QueueAddress queue = QueueAddress.parse(declare.queue());
         if (queue == null) {
@@ -153,9 +153,9 @@ public final class DeclareSession {
         }
     }
 
-    private void respond(Declare declare, ShardEvent event, Promise<QueueFacts> done) {
+    private void respond(Declare declare, ShardEvent event, Promise<DeclareResult> done) {
         if (event instanceof ShardEvent.Declared declared) {
-            done.complete(new QueueFacts(
+            done.complete(new DeclareResult(
                     declared.created(), declared.local(), declared.messages(), declared.consumers(), declared.spec()));
         } else if (event instanceof ShardEvent.Failed failed) {
             String denial = failed.code() == ErrorCode.FORBIDDEN ? creationDenial(declare) : null;

@@ -3,8 +3,8 @@ package io.sluice.gateway.session.lookup;
 import io.sluice.gateway.session.scope.SessionLoop;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.QueueRef;
+import io.sluice.gateway.spi.FoundSubscription;
 import io.sluice.gateway.spi.Refusal;
-import io.sluice.gateway.spi.SubscriptionPlace;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.Names;
@@ -30,7 +30,7 @@ public final class SubscriptionSearch {
     private final SessionScope scope;
     private final String name;
     private final ArrayDeque<QueueRef> topics = new ArrayDeque<>();
-    private final Promise<Optional<SubscriptionPlace>> found = Promise.promise();
+    private final Promise<Optional<FoundSubscription>> found = Promise.promise();
     private final Runnable queryNext = this::queryNext;
 
     public SubscriptionSearch(SessionScope scope, String name) {
@@ -44,7 +44,7 @@ public final class SubscriptionSearch {
      *
      * @param likelyQueue the address of the queue to query first
      */
-    public Future<Optional<SubscriptionPlace>> start(String likelyQueue) {
+    public Future<Optional<FoundSubscription>> start(String likelyQueue) {
         TenantView tenant = scope.tenant();
         if (tenant != null) {
             tenant.homeGroups().forEach(group -> addTopics(group, likelyQueue));
@@ -82,7 +82,7 @@ public final class SubscriptionSearch {
     private void complete(QueueRef topic, SubscriptionStats stats) {
         boolean declared = PartitionedQueue.outlastsConsumers(scope, topic, new SubscriptionSpec(name, "", true));
         found.complete(Optional.of(
-                new SubscriptionPlace(QueueAddress.of(topic.address()), stats.where(), stats.consumers(), declared)));
+                new FoundSubscription(QueueAddress.of(topic.address()), stats.where(), stats.consumers(), declared)));
     }
 
     /**

@@ -10,7 +10,7 @@ import io.sluice.gateway.session.scope.Handles;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.spi.ConsumerListener.Run;
 import io.sluice.gateway.spi.LinkTraits.Trait;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Operations.SubscribeResult;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
@@ -286,7 +286,7 @@ public final class MergedConsumer implements ClientConsumer {
     }
 
     @Override
-    public void setPrefetch(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> response) {
+    public void setPrefetch(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> response) {
         if (state == State.ACTIVE) {
             prefetch.change(request, bounded, response);
         }

@@ -5,7 +5,7 @@ import io.sluice.gateway.session.consumer.ConsumerPrefetch;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.shards.ShardSilence;
 import io.sluice.gateway.spi.ConsumerListener.Run;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.queuegroups.api.ShardEvent.Delivered;
 import io.vertx.core.Promise;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
@@ -135,7 +135,7 @@ final class MergedPrefetch {
     }
 
     /** Applies a client's request; see {@code ClientConsumer.setPrefetch}. */
-    void change(PrefetchWish request, Prefetch bounded, @Nullable Promise<Long> awaited) {
+    void change(PrefetchRequest request, Prefetch bounded, @Nullable Promise<Long> awaited) {
         halted |= request.stops();
         boolean grows = !halted && request.grows();
         int count = halted ? 0 : (grows ? bounded : bounded.within(scope.flow.gate.maxUnacked())).count();

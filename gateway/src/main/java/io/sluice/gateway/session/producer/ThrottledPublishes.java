@@ -4,7 +4,7 @@ import io.sluice.gateway.flow.RuleDemand;
 import io.sluice.gateway.session.consumer.DeliveryRuns;
 import io.sluice.gateway.session.scope.SessionScope;
 import io.sluice.gateway.session.scope.TokenBucketWait;
-import io.sluice.gateway.shards.HeldMessages;
+import io.sluice.gateway.shards.MessageCopies;
 import io.sluice.gateway.spi.Batch;
 import io.sluice.protocol.Partitions;
 import io.sluice.protocol.Routing;
@@ -179,7 +179,7 @@ final class ThrottledPublishes {
      */
     private void retain(Waiting one) {
         Batch rest = one.rest;
-        ByteBuffer copy = HeldMessages.copy(rest.messages());
+        ByteBuffer copy = MessageCopies.copy(rest.messages());
         one.rest = rest.withMessages(copy);
         one.chargedBytes = copy.remaining()
                 + OVERHEAD_BYTES * (1L + rest.settlements().size())
@@ -189,7 +189,7 @@ final class ThrottledPublishes {
                 + rest.sections().stream()
                         .mapToLong(ThrottledPublishes::heapBytes)
                         .sum();
-        scope.peer.inflow().hold(one.chargedBytes);
+        scope.peer.inflow().charge(one.chargedBytes);
         if (!one.rest.receipts().isEmpty()) {
             scope.leases().add(one.rest.receipts());
         }
@@ -318,7 +318,7 @@ final class ThrottledPublishes {
         waitingBytes -= one.bytes;
         if (one.chargedBytes > 0) {
             waitedNs = one.throttled ? scope.loop.timers().nowNs() : waitedNs;
-            scope.peer.inflow().hold(-one.chargedBytes);
+            scope.peer.inflow().charge(-one.chargedBytes);
             if (!one.rest.receipts().isEmpty()) {
                 scope.leases().remove(one.rest.receipts());
             }

@@ -167,7 +167,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     }
 
     private PullReceive.ReceiveRequest toRequest(Pull pull, long sessionState) {
-        ClientConnection.BatchRoom step = SessionRules.step(rules());
+        ClientConnection.BatchLimit step = SessionRules.step(rules());
         int maxBytes = (int) Math.min(MAX_BYTES, step.bytes());
         long maxCount = Math.min(step.count(), scope.flow.gate.pullRoom());
         return new PullReceive.ReceiveRequest(
@@ -312,7 +312,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
 
         void awaitMemory() {
             unsent = this;
-            scope.peer.holdUnsent(bytes);
+            scope.peer.chargeUnsent(bytes);
             long elapsedMs = (scope.loop.timers().nowNs() - startedNs) / 1_000_000;
             refuseAfter(ReceiveWait.maxMs(leaseMs(), elapsedMs));
             run();
@@ -357,7 +357,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         private void endWait() {
             unsent = null;
             runs = List.of();
-            scope.peer.holdUnsent(-bytes);
+            scope.peer.chargeUnsent(-bytes);
             Reservation.cancelOutput(scope.peer, this);
         }
 

@@ -1,7 +1,7 @@
 package io.sluice.gateway.session.reply;
 
 import io.sluice.gateway.session.scope.SessionScope;
-import io.sluice.gateway.shards.HeldMessages;
+import io.sluice.gateway.shards.MessageCopies;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.session.Reservation;
 import io.sluice.protocol.ErrorCode;
@@ -85,7 +85,7 @@ public final class ReplySession {
             return refusal;
         }
         // A view would keep the whole read buffer on the heap.
-        ByteBuffer copy = HeldMessages.copy(message);
+        ByteBuffer copy = MessageCopies.copy(message);
         ShardEvent.Delivered event =
                 new ShardEvent.Delivered(requester.sender(), 0, 0, requester.number(), 1, 1, 0, 0, 0, null, copy);
         return scope.shards.reply(

@@ -2,7 +2,7 @@ package io.sluice.gateway.session.scope;
 
 import io.sluice.gateway.flow.TenantFlow;
 import io.sluice.gateway.session.node.ResumeTokens.Ticket;
-import io.sluice.gateway.spi.ClientConnection.BatchRoom;
+import io.sluice.gateway.spi.ClientConnection.BatchLimit;
 import io.sluice.gateway.spi.ClientLink.Welcome;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.tenantmanager.api.AuthResult;
@@ -46,11 +46,11 @@ public record AcceptedLogin(
      * where there is no rate. The count is 0, which means to wait, while the tenant is close to a refusal. A batch is
      * one message if the tenant is deleted (null), or if its publishes are refused rather than throttled over a rate.
      */
-    public BatchRoom batchLimit(@Nullable TenantView tenant) {
+    public BatchLimit batchLimit(@Nullable TenantView tenant) {
         if (tenant == null || tenant.limits().rejectOverRate()) {
-            return new BatchRoom(1, 0);
+            return new BatchLimit(1, 0);
         }
-        return new BatchRoom(
+        return new BatchLimit(
                 flow.gate.nearsPublishRefusal() ? 0 : perBatch(tenant.limits().publishMessages()),
                 perBatch(tenant.limits().publishBytes()));
     }

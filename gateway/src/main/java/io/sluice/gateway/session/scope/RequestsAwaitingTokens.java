@@ -1,6 +1,6 @@
 package io.sluice.gateway.session.scope;
 
-import io.sluice.gateway.shards.HeldMessages;
+import io.sluice.gateway.shards.MessageCopies;
 import io.sluice.gateway.spi.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -70,7 +70,7 @@ public final class RequestsAwaitingTokens {
             return send.apply(message);
         }
         // A view would keep the whole read buffer on the heap.
-        ByteBuffer copy = HeldMessages.copy(message);
+        ByteBuffer copy = MessageCopies.copy(message);
         return enqueue(query, bytes + addressBytes, () -> send.apply(copy));
     }
 
@@ -144,7 +144,7 @@ public final class RequestsAwaitingTokens {
 
     private void charge(long bytes) {
         chargedBytes += bytes;
-        scope.peer.inflow().hold(bytes);
+        scope.peer.inflow().charge(bytes);
     }
 
     /**

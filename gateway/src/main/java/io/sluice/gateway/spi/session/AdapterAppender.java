@@ -127,7 +127,7 @@ public final class AdapterAppender {
         producer = producer == null ? open(partition.group()) : producer;
         return producer.open != null
                 && producer.open.room() > 0
-                && !throttle.holdsBatch(partition, claim, count, bytes, turn);
+                && !throttle.throttlesBatch(partition, claim, count, bytes, turn);
     }
 
     /** Whether the partition's producer is open and has credit, so that only a rate can hold a batch back. */
@@ -137,9 +137,9 @@ public final class AdapterAppender {
     }
 
     /** Returns how large a batch may be under the tenant's rates and the partition's limit rules. */
-    ClientConnection.BatchRoom batchRoom(QueueAddress partition) {
+    ClientConnection.BatchLimit batchLimit(QueueAddress partition) {
         BatchThrottle throttle = core.batchThrottle();
-        return throttle == null ? core.batchRoom() : core.batchRoom().within(throttle.ruleStep(partition));
+        return throttle == null ? core.batchLimit() : core.batchLimit().within(throttle.ruleStep(partition));
     }
 
     /** For how long a rate would hold a further request like that one back. */

@@ -3,7 +3,7 @@ package io.sluice.gateway.spi.session;
 import io.sluice.gateway.spi.ConsumerControl;
 import io.sluice.gateway.spi.ConsumerListener;
 import io.sluice.gateway.spi.Operations;
-import io.sluice.gateway.spi.Operations.PrefetchWish;
+import io.sluice.gateway.spi.Operations.PrefetchRequest;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.gateway.spi.RequeueReason;
 import io.sluice.protocol.frame.Nack;
@@ -196,21 +196,21 @@ public final class AdapterConsumer {
 
     /** The prefetch grows up to that count as it is used. {@link Integer#MAX_VALUE} stands for no limit. */
     public void growPrefetch(int count) {
-        session.core.run(
-                core -> core.setPrefetch(handle, new PrefetchWish(count, granted.prefetchBytes(), true, false), null));
+        session.core.run(core ->
+                core.setPrefetch(handle, new PrefetchRequest(count, granted.prefetchBytes(), true, false), null));
     }
 
     /** Completes when it is in force; never if a later change replaces it, or the consumer ends. */
     public Future<?> setPrefetch(int count, int bytes, boolean grows) {
-        return changePrefetch(new PrefetchWish(count, bytes, grows, false));
+        return changePrefetch(new PrefetchRequest(count, bytes, grows, false));
     }
 
     /** As {@link #setPrefetch}, and no delivery follows. It keeps its unacked messages. */
     public Future<?> stop() {
-        return changePrefetch(new PrefetchWish(0, 1, false, true));
+        return changePrefetch(new PrefetchRequest(0, 1, false, true));
     }
 
-    private Future<?> changePrefetch(PrefetchWish wish) {
+    private Future<?> changePrefetch(PrefetchRequest wish) {
         int number = ++prefetchChanges;
         Future<Long> never = Promise.<Long>promise().future();
         return session.requests.ask(core -> number == prefetchChanges && closed == null

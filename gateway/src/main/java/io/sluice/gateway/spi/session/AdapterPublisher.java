@@ -1,9 +1,9 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.BatchSender;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.QueueAddress;
@@ -14,13 +14,13 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The publishes of one client until their outcomes. The id of each {@link HeldPublish} is its {@link Outcome}. */
-public final class AdapterPublisher implements HeldPublishers.Callbacks {
+/** The publishes of one client until their outcomes. The id of each {@link BufferedPublish} is its {@link Outcome}. */
+public final class AdapterPublisher implements BufferedPublishers.Callbacks {
     /** For {@link #publishOrRefuse}. */
-    private static final HeldPublishers.Bounds HELD = new HeldPublishers.Bounds(4 << 20, 1_000);
+    private static final BufferedPublishers.Bounds HELD = new BufferedPublishers.Bounds(4 << 20, 1_000);
 
     private final AdapterSession session;
-    private @Nullable HeldPublishers producers;
+    private @Nullable BufferedPublishers producers;
     private @Nullable BatchSender sender;
     private @Nullable BatchSender lastUsed;
     private @Nullable Promise<Void> idle;
@@ -34,7 +34,7 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
         void answered(@Nullable Refusal refusal);
 
         /** Takes the place of {@link #answered} for a refusal after the session has ended. */
-        default void refusedUnheard(Refusal refusal) {}
+        default void refusedAfterEnd(Refusal refusal) {}
 
         /** Mandatory messages of a transaction have reached no queue. */
         default void unrouted(int firstIndex, int count) {}
@@ -45,7 +45,7 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
     }
 
     /** Made at the first publish, since many clients only consume. */
-    private HeldPublishers producers(HeldPublishers.Bounds bounds) {
+    private BufferedPublishers producers(BufferedPublishers.Bounds bounds) {
         if (producers == null) {
             producers = session.services.publishers(session.core, session.peer, this, bounds);
         }
@@ -53,31 +53,31 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
     }
 
     /** Waits for credit as long as it takes; see {@link AdapterClient#publisherFull}. */
-    public void publish(String group, HeldPublish publish) {
+    public void publish(String group, BufferedPublish publish) {
         if (sender == null) {
-            sender = producers(HeldPublishers.Bounds.ofBytes(0)).sender(session.peer, this);
+            sender = producers(BufferedPublishers.Bounds.ofBytes(0)).sender(session.peer, this);
         }
         publish(sender, group, publish);
     }
 
     /** The same through a sender that answers to this publisher. */
-    public void publish(BatchSender through, String group, HeldPublish publish) {
-        openBytes += publish.heldBytes();
+    public void publish(BatchSender through, String group, BufferedPublish publish) {
+        openBytes += publish.bufferedBytes();
         lastUsed = through;
         through.publish(group, publish);
     }
 
     /** For a client that is told to try again. Its only other way to publish is {@link #publishPatiently}. */
     public void publishOrRefuse(QueueAddress queue, ByteBuffer message, Outcome outcome) {
-        HeldPublish publish = new HeldPublish(outcome, queue.queue(), 0, false, message);
-        openBytes += publish.heldBytes();
+        BufferedPublish publish = new BufferedPublish(outcome, queue.queue(), 0, false, message);
+        openBytes += publish.bufferedBytes();
         producers(HELD).publish(queue, "", publish);
     }
 
     /** For a message of such a client that must not be refused. It waits for credit as long as it takes. */
     public void publishPatiently(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         producers(HELD);
-        publish(queue.group(), new HeldPublish(outcome, queue.queue(), 0, false, message));
+        publish(queue.group(), new BufferedPublish(outcome, queue.queue(), 0, false, message));
     }
 
     public boolean isFull() {
@@ -125,17 +125,17 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
     }
 
     @Override
-    public void confirmed(HeldPublish publish) {
+    public void confirmed(BufferedPublish publish) {
         answer(publish, null);
     }
 
     @Override
-    public void rejected(HeldPublish publish, Refusal refusal) {
+    public void rejected(BufferedPublish publish, Refusal refusal) {
         answer(publish, refusal);
     }
 
     @Override
-    public void unrouted(HeldPublish publish, int firstIndex, int count) {
+    public void unrouted(BufferedPublish publish, int firstIndex, int count) {
         outcome(publish).unrouted(firstIndex, count);
     }
 
@@ -146,14 +146,14 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
         }
     }
 
-    private Outcome outcome(HeldPublish publish) {
+    private Outcome outcome(BufferedPublish publish) {
         return session.hasEnded() ? unheard -> {} : (Outcome) Objects.requireNonNull(publish.id());
     }
 
-    private void answer(HeldPublish publish, @Nullable Refusal refusal) {
-        openBytes -= publish.heldBytes();
+    private void answer(BufferedPublish publish, @Nullable Refusal refusal) {
+        openBytes -= publish.bufferedBytes();
         if (refusal != null && session.hasEnded() && publish.id() instanceof Outcome late) {
-            late.refusedUnheard(refusal);
+            late.refusedAfterEnd(refusal);
         }
         outcome(publish).answered(refusal);
         if (openBytes == 0 && idle != null) {
@@ -164,7 +164,7 @@ public final class AdapterPublisher implements HeldPublishers.Callbacks {
 
     /** The next publish to that group opens a producer again. */
     public void closeProducer(String group) {
-        Objects.requireNonNull(producers).close(new HeldPublishers.ProducerName(group, ""), true);
+        Objects.requireNonNull(producers).close(new BufferedPublishers.ProducerName(group, ""), true);
     }
 
     /** No outcome follows, so it is idle from now on. */

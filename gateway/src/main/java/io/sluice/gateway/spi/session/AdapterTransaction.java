@@ -1,7 +1,7 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.BatchSender;
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.spi.Refusal;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.frame.Publish;
@@ -20,23 +20,23 @@ public final class AdapterTransaction {
     private static final int REPLY_BYTES = 128;
 
     private final AdapterSession session;
-    private final List<HeldPublish> publishes = new ArrayList<>();
+    private final List<BufferedPublish> publishes = new ArrayList<>();
     private final List<Runnable> replies = new ArrayList<>();
     private final List<TagSettlement> settlements = new ArrayList<>();
-    private long heldBytes;
+    private long bufferedBytes;
 
     public AdapterTransaction(AdapterSession session) {
         this.session = session;
     }
 
     public void publish(Publish.Section target, ByteBuffer message) {
-        HeldPublish publish = HeldPublish.of(null, target, 0, message);
-        hold(publish.heldBytes());
+        BufferedPublish publish = BufferedPublish.of(null, target, 0, message);
+        hold(publish.bufferedBytes());
         publishes.add(publish);
     }
 
     /** In the order in which they are committed. The adapter may rearrange them. */
-    public List<HeldPublish> publishes() {
+    public List<BufferedPublish> publishes() {
         return publishes;
     }
 
@@ -63,19 +63,19 @@ public final class AdapterTransaction {
     }
 
     private void hold(int bytes) {
-        bound("bytes", heldBytes + bytes, session.maxPublishBytes());
+        bound("bytes", bufferedBytes + bytes, session.maxPublishBytes());
         // Without memory the socket would not be read, and the commit that frees it could never arrive.
-        if (session.uncommittedBytes > BatchSender.HELD_BYTES
-                && !session.peer.inflow().hasRoomFor(heldBytes + bytes)) {
+        if (session.uncommittedBytes > BatchSender.MAX_BUFFERED_BYTES
+                && !session.peer.inflow().hasRoomFor(bufferedBytes + bytes)) {
             throw refusal("the tenant's clients hold too much of the node's memory");
         }
         charge(bytes);
     }
 
     private void charge(long bytes) {
-        heldBytes += bytes;
+        bufferedBytes += bytes;
         session.uncommittedBytes += bytes;
-        session.peer.inflow().hold(bytes);
+        session.peer.inflow().charge(bytes);
     }
 
     /** Joins the range with the one before, if they are adjacent. */
@@ -89,8 +89,8 @@ public final class AdapterTransaction {
     }
 
     /** What it takes to publish. @param receipts of pulled messages that are acked */
-    public HeldPublish toPublish(List<byte[]> receipts, AdapterPublisher.Outcome outcome) {
-        HeldPublish all = HeldPublish.atomic(outcome, publishes, receipts, List.copyOf(settlements));
+    public BufferedPublish toPublish(List<byte[]> receipts, AdapterPublisher.Outcome outcome) {
+        BufferedPublish all = BufferedPublish.atomic(outcome, publishes, receipts, List.copyOf(settlements));
         bound("changes of the destination", all.sections().size(), Publish.MAX_SECTIONS);
         bound("ranges of deliveries", settlements.size(), TagSettlement.MAX_COUNT);
         bound("acks of pulled messages", receipts.size(), SettleReceipts.MAX_RECEIPTS);
@@ -116,7 +116,7 @@ public final class AdapterTransaction {
 
     /** Gives the memory back before the outcome, for an adapter that returns no unrouted messages. */
     public void dropPublishes() {
-        charge(-heldBytes);
+        charge(-bufferedBytes);
         publishes.clear();
     }
 

@@ -1,7 +1,7 @@
 package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.BatchThrottle.Claim;
-import io.sluice.gateway.spi.ClientConnection.BatchRoom;
+import io.sluice.gateway.spi.ClientConnection.BatchLimit;
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Hold;
 import io.sluice.gateway.spi.Refusal;
@@ -157,7 +157,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         boolean wasFull = waitingBytes > MAX_WAITING_BYTES;
         long bytes = sign * append.heapBytes();
         waitingBytes += bytes;
-        session.peer.inflow().hold(bytes);
+        session.peer.inflow().charge(bytes);
         if (wasFull != (waitingBytes > MAX_WAITING_BYTES)) {
             whenFull.accept(!wasFull);
         }
@@ -253,7 +253,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
         /** Joins only what the rates admit now, since a larger batch would be stored on credit. */
         private List<Append> nextBatch() {
-            BatchRoom room = waiting.size() == 1 ? new BatchRoom(0, 0) : appender.batchRoom(address);
+            BatchLimit room = waiting.size() == 1 ? new BatchLimit(0, 0) : appender.batchLimit(address);
             long maxBytes = Math.min(room.bytes(), Math.min(MAX_JOINED_BYTES, session.maxPublishBytes()));
             List<Append> next = new ArrayList<>();
             long count = 0;
@@ -300,7 +300,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
         /** Charges the batch between two attempts. The core charges it only while it is under way. */
         private void chargeRefused(long bytes) {
-            session.peer.inflow().hold(bytes - refusedBytes);
+            session.peer.inflow().charge(bytes - refusedBytes);
             refusedBytes = bytes;
         }
 

@@ -62,13 +62,13 @@ public final class CreditPrefetch {
             return 2 * neededCount;
         }
 
-        boolean holdsAny();
+        boolean hasBuffered();
 
         /** The prefetch is being set to 0. That waits for the deliveries that are on their way. */
         default void withdrawing() {}
 
         /** The prefetch is 0, and no delivery is on its way. The held messages must go back to their queue. */
-        void releaseHeld();
+        void releaseBuffered();
 
         /** Returns whether the client waits to hear that no message is ready. */
         default boolean drains() {
@@ -122,7 +122,7 @@ public final class CreditPrefetch {
             count = 0;
             send(() -> {
                 withdrawing = false;
-                consumer.releaseHeld();
+                consumer.releaseBuffered();
             });
             consumer.withdrawing();
         }
@@ -133,7 +133,7 @@ public final class CreditPrefetch {
         if (ended) {
             return;
         }
-        if (consumer.credit() == 0 || emptyAtEvent == eventCount && !consumer.holdsAny() && !withdrawing) {
+        if (consumer.credit() == 0 || emptyAtEvent == eventCount && !consumer.hasBuffered() && !withdrawing) {
             consumer.drained();
         }
         if (consumer.credit() == 0 && pulls) {
@@ -146,7 +146,7 @@ public final class CreditPrefetch {
             watch();
         } else if (raise()) {
             send(() -> {});
-        } else if (consumer.drains() && !consumer.holdsAny() && emptyAtEvent != eventCount) {
+        } else if (consumer.drains() && !consumer.hasBuffered() && emptyAtEvent != eventCount) {
             probe();
         }
     }
@@ -176,7 +176,7 @@ public final class CreditPrefetch {
     }
 
     private void watch() {
-        if (consumer.holdsAny() && !watching) {
+        if (consumer.hasBuffered() && !watching) {
             watching = true;
             long sentCount = consumer.sentCount();
             session.after(HOLD_MS, () -> {

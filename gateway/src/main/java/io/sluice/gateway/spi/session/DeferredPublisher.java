@@ -84,9 +84,9 @@ public final class DeferredPublisher {
                 stored.complete();
             } else if (session.nowMs() - sinceMs < patienceMs(refusal)
                     && session.peer.inflow().hasRoomFor(message.remaining())) {
-                session.peer.inflow().hold(message.remaining());
+                session.peer.inflow().charge(message.remaining());
                 session.after(RETRY_MS, () -> {
-                    session.peer.inflow().hold(-message.remaining());
+                    session.peer.inflow().charge(-message.remaining());
                     if (!session.hasEnded()) {
                         next();
                     }

@@ -59,7 +59,7 @@ public final class DeliveryBuffer<T> {
         Run copy = run.as(run.handle(), run.firstTag(), run.settledCount(), rest);
         runs.add(new Delivery<>(last.to, copy, 0, last.tag));
         copiedCount++;
-        peer.holdUnsent(RUN_BYTES + bytes);
+        peer.chargeUnsent(RUN_BYTES + bytes);
     }
 
     public boolean isEmpty() {
@@ -86,7 +86,7 @@ public final class DeliveryBuffer<T> {
         Delivery<T> next = runs.remove();
         if (copiedCount > 0) {
             copiedCount--;
-            peer.holdUnsent(-RUN_BYTES - next.messages().limit());
+            peer.chargeUnsent(-RUN_BYTES - next.messages().limit());
         }
         return next;
     }

@@ -347,7 +347,8 @@ public final class GroupSessionState implements AdapterClient {
 
     /** @param what continues a sentence whose subject is the group */
     public void reportOfGroup(String what) {
-        services.reportRefusal(key.tenant(), RefusalTexts.printable(key.groupId()), "The consumer group " + what + ".");
+        services.reportRefusal(
+                key.tenant(), RefusalEventLimiter.printable(key.groupId()), "The consumer group " + what + ".");
     }
 
     public long nowNs() {

@@ -134,7 +134,7 @@ public final class Reservation {
             lastProgress = now;
         }
         boolean overdue = heldSeconds >= LOAN_SECONDS && from.isLoanAwaited()
-                || stalledSeconds >= LOAN_SECONDS && from.holdsUpTenant(wire == null);
+                || stalledSeconds >= LOAN_SECONDS && from.blocksTenant(wire == null);
         if (overdue && whenOverdue != null) {
             whenOverdue.run();
         } else {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.Harness;
 import io.sluice.gateway.session.Harness.Client;
-import io.sluice.gateway.spi.HeldPublish;
+import io.sluice.gateway.spi.BufferedPublish;
 import io.sluice.gateway.testkit.FakeLink;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.TestClient;
@@ -211,7 +211,7 @@ final class LimitRulesTest {
     @ValueSource(booleans = {true, false})
     void withoutCreditOtherQueuesOvertakeALimitedOneInTheSameProducer(boolean batches) {
         limit(CREATED, PUBLISH, 40);
-        HeldFlooder held = new HeldFlooder(harness.loop, harness.time, false, () -> {});
+        BufferedFlooder held = new BufferedFlooder(harness.loop, harness.time, false, () -> {});
         for (String body : numbers(200)) {
             held.publish("created", body, batches);
             held.publish("paid", body, batches);
@@ -233,7 +233,7 @@ final class LimitRulesTest {
         limit(CREATED, PUBLISH, 1);
         publish(client, "created", 1);
         Client gone = harness.connected("acme");
-        HeldPublish one = new HeldPublish(
+        BufferedPublish one = new BufferedPublish(
                 null, "created", 0, false, TestClient.publish(0, 1, "", "m").messages());
         List<String> retried = new ArrayList<>();
         assertThat(gone.connection.publishRules().holds("orders", one, () -> retried.add("gone")))
@@ -248,11 +248,11 @@ final class LimitRulesTest {
     void floodersWithoutCreditShareTheRateEvenly() {
         limit(CREATED, PUBLISH, 1_000);
         long[] confirmed = new long[2];
-        List<HeldFlooder> flooders = List.of(
-                new HeldFlooder(harness.loop, harness.time, false, () -> confirmed[0]++),
-                new HeldFlooder(harness.loop, harness.time, false, () -> confirmed[1]++));
+        List<BufferedFlooder> flooders = List.of(
+                new BufferedFlooder(harness.loop, harness.time, false, () -> confirmed[0]++),
+                new BufferedFlooder(harness.loop, harness.time, false, () -> confirmed[1]++));
         for (int ms = 0; ms < 4_000; ms++) {
-            flooders.forEach(HeldFlooder::step);
+            flooders.forEach(BufferedFlooder::step);
             pass(1);
         }
         assertThat(stored()).isBetween(4_900, 5_100);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.gateway.session.Harness;
 import io.sluice.gateway.spi.BatchThrottle;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.ClientLink;
-import io.sluice.gateway.spi.HeldPublish;
-import io.sluice.gateway.spi.HeldPublishers;
 import io.sluice.gateway.spi.LinkTraits;
 import io.sluice.gateway.spi.Login;
 import io.sluice.gateway.spi.Peer;
@@ -30,15 +30,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shard has closed a producer that the gateway opened for a client, which cannot open it again. */
-final class LostProducerTest implements ClientLink, HeldPublishers.Callbacks {
+final class LostProducerTest implements ClientLink, BufferedPublishers.Callbacks {
     private static final int SHARD = 0;
     private static final QueueAddress QUEUE = QueueAddress.of("orders/created");
 
     private final Harness harness = new Harness();
     private final FakeWire wire = new FakeWire(harness.loop.openMemory(), harness.time::nowNs);
     private final ClientConnection connection = harness.loop.connect(this);
-    private final HeldPublishers publishers =
-            harness.loop.publishers(connection, wire, this, HeldPublishers.Bounds.ofBytes(256 << 10));
+    private final BufferedPublishers publishers =
+            harness.loop.publishers(connection, wire, this, BufferedPublishers.Bounds.ofBytes(256 << 10));
     private final List<String> outcomes = new ArrayList<>();
 
     @BeforeEach
@@ -49,8 +49,8 @@ final class LostProducerTest implements ClientLink, HeldPublishers.Callbacks {
         assertThat(outcomes).containsExactly("a");
     }
 
-    private static HeldPublish message(String body, boolean reject) {
-        return new HeldPublish(body, "created", 0, reject, MessageWriter.toBuffer(Message.of(body)));
+    private static BufferedPublish message(String body, boolean reject) {
+        return new BufferedPublish(body, "created", 0, reject, MessageWriter.toBuffer(Message.of(body)));
     }
 
     private void publish(String... bodies) {
@@ -182,12 +182,12 @@ final class LostProducerTest implements ClientLink, HeldPublishers.Callbacks {
     }
 
     @Override
-    public void confirmed(HeldPublish publish) {
+    public void confirmed(BufferedPublish publish) {
         outcomes.add(String.valueOf(publish.id()));
     }
 
     @Override
-    public void rejected(HeldPublish publish, Refusal refusal) {
+    public void rejected(BufferedPublish publish, Refusal refusal) {
         outcomes.add(publish.id() + ": " + refusal.reason);
     }
 

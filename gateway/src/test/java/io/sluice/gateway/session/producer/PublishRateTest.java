@@ -42,7 +42,7 @@ final class PublishRateTest {
 
     private Harness harness = new Harness();
     private final List<Flooder> flooders = new ArrayList<>();
-    private final List<HeldFlooder> withoutCredit = new ArrayList<>();
+    private final List<BufferedFlooder> withoutCredit = new ArrayList<>();
     private Runnable everySecond = () -> {};
     private long confirmed;
     private long rejected;
@@ -150,7 +150,7 @@ final class PublishRateTest {
             }
             harness.time.pass(1);
             flooders.forEach(Flooder::step);
-            withoutCredit.forEach(HeldFlooder::step);
+            withoutCredit.forEach(BufferedFlooder::step);
             harness.time.run();
         }
     }
@@ -277,7 +277,7 @@ final class PublishRateTest {
         });
         openAProducerForEachMessage(6);
         for (int i = 0; i < 6; i++) {
-            withoutCredit.add(new HeldFlooder(loop(i), harness.time, i < 2, () -> confirmed++));
+            withoutCredit.add(new BufferedFlooder(loop(i), harness.time, i < 2, () -> confirmed++));
         }
         assertThat(percent(perSecond, SECONDS_TOGETHER)).isBetween(95.0, 105.0);
     }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sluice.gateway.memory.ClientMemory;
 import io.sluice.gateway.memory.ConnectionMemory;
 import io.sluice.gateway.memory.MemoryWaiters;
+import io.sluice.gateway.scheduling.EndOfTurnTasks;
+import io.sluice.gateway.scheduling.FairInputScheduler;
 import io.sluice.gateway.spi.Timers;
 import io.sluice.gateway.testkit.FakeWire;
 import io.sluice.gateway.testkit.ManualLoop;
-import io.sluice.gateway.turn.TurnBacklog;
-import io.sluice.gateway.turn.TurnTasks;
 import io.sluice.queuegroups.api.Contention;
 import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 final class GrowthThrottleTest implements Timers {
     private final ManualLoop time = new ManualLoop();
     private final HeavyTenants heavy = new HeavyTenants(new Contention(this::nowNs));
-    private final MemoryWaiters waiters =
-            new MemoryWaiters(time::after, new TurnBacklog(new TurnTasks(time), this, heavy).growthThrottle());
+    private final MemoryWaiters waiters = new MemoryWaiters(
+            time::after, new FairInputScheduler(new EndOfTurnTasks(time), this, heavy).growthThrottle());
     private final ClientMemory node = ClientMemory.of(64 << 20);
     private final List<Long> served = new ArrayList<>();
     private long workedNs;

@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka.groups.epochs;
 
-import io.sluice.gateway.spi.session.RefusalTexts;
+import io.sluice.gateway.spi.session.RefusalEventLimiter;
 import io.sluice.gatewaykafka.groups.members.GroupMembers;
 import io.sluice.gatewaykafka.groups.members.GroupMembership;
 import io.sluice.gatewaykafka.groups.members.GroupPhase;
@@ -162,7 +162,7 @@ public final class EpochMembership implements GroupMembers {
         String problem = problemOfPattern(interest);
         if (problem != null) {
             // librdkafka only tries again, and tells its application nothing.
-            host.report("refuses a member: " + RefusalTexts.printable(problem));
+            host.report("refuses a member: " + RefusalEventLimiter.printable(problem));
             return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, problem);
         }
         EpochMember asked = new EpochMember(

@@ -1,0 +1,452 @@
+package io.sluice.gateway.buffered;
+
+import io.sluice.gateway.flow.RuleDemand;
+import io.sluice.gateway.spi.Batch;
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers;
+import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
+import io.sluice.gateway.spi.ClientConnection;
+import io.sluice.gateway.spi.ClientProducer;
+import io.sluice.gateway.spi.PublishRules;
+import io.sluice.gateway.spi.Refusal;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.protocol.frame.Ranges;
+import it.unimi.dsi.fastutil.longs.Long2ObjectLinkedOpenHashMap;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One producer of {@link BufferedPublishers}: keeps to its publish credit and holds what may not go yet, in order.
+ *
+ * <p>A client that names its producer numbers its publishes itself. Whether a number is due, was used before or leaves
+ * a gap is for the session to say: a publish out of line only waits here until nothing is under way.
+ *
+ * <p>A client without a producer name cannot open its producer again. So if the shard may have closed that producer,
+ * new publishes wait until all earlier ones have their outcomes, and then go through a new producer. A publish that was
+ * sent is never sent through another producer, since the shard could not recognize a duplicate.
+ *
+ * <p><em>Confined to:</em> the connection's event loop.
+ */
+final class BufferedPublisher implements ClientProducer.Listener {
+    /** What the session may be sent beyond the credit of publishes that rather want to be rejected than to wait. */
+    private static final int OVERDRAFT = 16 * 1024;
+
+    private static final int BATCH_BYTES = 64 * 1024;
+    private static final long OPEN_PATIENCE_NS = 20_000_000_000L;
+    private static final long NOT_BUSY = Long.MIN_VALUE;
+    private static final long STALLED_NS = 1_000_000_000L;
+
+    final ProducerName name;
+
+    private final BufferedProducers owner;
+    private final ClientConnection connection;
+    private final BufferedPublishers.Callbacks responses;
+    private final RoundRobinBuffer<Held> held = new RoundRobinBuffer<>(this::queueOf, this::hasRate);
+    private final Runnable pump = this::pump;
+    private final Predicate<Held> withinRules = this::isWithinRules;
+    private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
+    private long openingSinceNs;
+    private long openedNs;
+
+    /** Their publishes must have outcomes before this one sends more. */
+    private List<BufferedPublisher> earlier = List.of();
+
+    /** When it was first found busy since its last confirm; {@link #NOT_BUSY} before that. */
+    private long busySinceNs = NOT_BUSY;
+
+    /** Null unless it is open. */
+    private @Nullable ClientProducer producer;
+
+    /** The first one that was unused at the opening. A resend may leave out earlier ones, which have their outcome. */
+    private long firstNewSequence;
+
+    private boolean closing;
+    private boolean forget;
+    private boolean left;
+    private boolean pumpScheduled;
+
+    BufferedPublisher(
+            BufferedProducers owner,
+            ProducerName name,
+            ClientConnection connection,
+            BufferedPublishers.Callbacks responses) {
+        this.name = name;
+        this.owner = owner;
+        this.connection = connection;
+        this.responses = responses;
+        this.openingSinceNs = owner.nowNs();
+    }
+
+    /** @param share of its client, if it came through a {@link io.sluice.gateway.spi.BatchSender} */
+    private record Held(
+            BufferedPublish publish, long sinceNs, @Nullable ClientShare share) {}
+
+    private BufferedPublishers.Callbacks answersOf(Held one) {
+        return one.share == null ? responses : one.share;
+    }
+
+    private void reject(Held one, Refusal refusal) {
+        answersOf(one).rejected(one.publish, refusal);
+    }
+
+    /** Empty for a publish that must keep its place among all others. */
+    private String queueOf(Held one) {
+        List<Publish.Section> sections = one.publish.sections();
+        ByteBuffer message = one.publish.message();
+        return one.publish.sequence() != 0 || sections.isEmpty()
+                ? ""
+                : RuleDemand.queueOf(name.group(), sections.get(0), message, message.position());
+    }
+
+    private boolean hasRate(String queue) {
+        PublishRules rules = connection.publishRules();
+        return rules != null && rules.throttlesQueue(queue);
+    }
+
+    private boolean isWithinRules(Held one) {
+        PublishRules rules = connection.publishRules();
+        return rules == null || one.publish.reject() || !rules.holds(name.group(), one.publish, pump);
+    }
+
+    private void stopWaiting() {
+        PublishRules rules = connection.publishRules();
+        if (rules != null) {
+            rules.forget(pump);
+        }
+    }
+
+    boolean isIdle() {
+        return held.isEmpty() && unconfirmed.isEmpty();
+    }
+
+    /** Whether its publishes have waited for a while without a confirm. The time counts from the first question. */
+    boolean isStalled() {
+        if (isIdle()) {
+            busySinceNs = NOT_BUSY;
+            return false;
+        }
+        busySinceNs = busySinceNs == NOT_BUSY ? owner.nowNs() : busySinceNs;
+        return owner.nowNs() - busySinceNs > STALLED_NS;
+    }
+
+    /** Sends nothing until these are idle. They must take no further publishes. */
+    void follow(List<BufferedPublisher> others) {
+        if (!others.isEmpty()) {
+            earlier = others;
+            awaitEarlier();
+        }
+    }
+
+    private void awaitEarlier() {
+        if (earlier.stream().allMatch(BufferedPublisher::isIdle) || connection.tenant() == null) {
+            earlier = List.of();
+            pumpLater();
+        } else {
+            owner.afterRest(this::awaitEarlier);
+        }
+    }
+
+    /** Holds a publish at least until the end of the turn. */
+    void gather(BufferedPublish publish, ClientShare share) {
+        held.add(new Held(publish, 0, share));
+        share.hold(publish.bufferedBytes());
+        pumpLater();
+    }
+
+    void drop(ClientShare share) {
+        held.removeAll(each -> share.equals(each.share)).forEach(each -> share.hold(-each.publish.bufferedBytes()));
+    }
+
+    boolean isOpen() {
+        return producer != null;
+    }
+
+    /** Whether only credit and rates can hold a publish back. */
+    private boolean isReady() {
+        return isOpen() && earlier.isEmpty() && !needsRenewal();
+    }
+
+    private boolean needsRenewal() {
+        return producer != null && !name.isNamed() && producer.mayBeLost();
+    }
+
+    /** Whether publishes wait, and a new producer would not take them past one with an unknown outcome. */
+    private boolean canRenew() {
+        return !name.isNamed() && unconfirmed.isEmpty() && !held.isEmpty();
+    }
+
+    private void renew() {
+        producer = null;
+        openingSinceNs = owner.nowNs();
+        owner.renew(this);
+    }
+
+    void submit(BufferedPublish publish) {
+        boolean numbered = publish.sequence() != 0;
+        Held one = new Held(publish, 0, null);
+        if (isOpen() && held.hasNothingBefore(one) && !pumpScheduled && mayGo(publish) && isWithinRules(one)) {
+            send(one);
+        } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
+            // The other half is for queues without a rate.
+            reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
+        } else if ((!isReady() || numbered || !publish.reject()) && owner.hold(publish)) {
+            held.add(new Held(publish, owner.nowNs(), null));
+            held.sort(connection.publishRules() != null);
+            if (needsRenewal()) {
+                pumpLater();
+            }
+        } else if (numbered) {
+            // It may be stored already, and its number stays free if it is not.
+            String full = owner.maxHeldBytes() + " bytes of this connection's publishes wait already: publish seq "
+                    + publish.sequence() + " and all after it again";
+            reject(one, new Refusal(ErrorCode.UNAVAILABLE, full, owner.refuse()));
+        } else {
+            reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
+        }
+    }
+
+    private String overRate(Held one) {
+        String wider = connection.publishRules() == null ? "the tenant" : "the tenant, group or key";
+        return (hasRate(queueOf(one)) ? "queue " + queueOf(one) : wider) + " is over its publish rate";
+    }
+
+    private boolean mayGo(BufferedPublish publish) {
+        ClientProducer open = Objects.requireNonNull(producer);
+        long sequence = publish.sequence();
+        long next = open.nextSequence();
+        boolean inLine = sequence == 0 || sequence >= next && sequence <= Math.max(next, firstNewSequence);
+        long max = open.room() + (publish.reject() ? OVERDRAFT : 0);
+        return isReady() && (unconfirmed.isEmpty() && open.room() > 0 || inLine && publish.cost() <= max);
+    }
+
+    void opened(ClientProducer opened) {
+        producer = opened;
+        openedNs = owner.nowNs();
+        firstNewSequence = opened.nextSequence();
+        closeWhenSent();
+        pumpLater();
+    }
+
+    @Override
+    public void creditRaised(long limit) {
+        pumpLater();
+    }
+
+    private void pumpLater() {
+        if (!pumpScheduled && isOpen() && !held.isEmpty()) {
+            pumpScheduled = true;
+            owner.atEndOfTurn(this::pump);
+        }
+    }
+
+    private void pump() {
+        pumpScheduled = false;
+        for (Held next = next(); next != null && mayGo(next.publish); next = next()) {
+            if (next.share != null && connection.batchLimit().count() == 0) {
+                pumpScheduled = true;
+                owner.afterRest(this::pump);
+                return;
+            }
+            send(release(held.remove()));
+        }
+        if (canRenew() && needsRenewal()) {
+            ClientProducer doubted = Objects.requireNonNull(producer);
+            renew();
+            doubted.close(true);
+        }
+        closeWhenSent();
+    }
+
+    private @Nullable Held next() {
+        return isOpen() ? held.choose(connection.publishRules() != null, withinRules) : null;
+    }
+
+    private Held release(Held first) {
+        if (first.share == null) {
+            owner.released(first.publish);
+        } else {
+            first.share.hold(-first.publish.bufferedBytes());
+        }
+        return first;
+    }
+
+    /** Rejects what has waited for credit since then or longer. Opening the producer has a timeout of its own. */
+    void rejectHeldSince(long ns) {
+        if (!isOpen() || openedNs - ns > 0) {
+            return;
+        }
+        for (Held late : held.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
+            String over = overRate(late) + ", or the node has much to do";
+            reject(release(late), new Refusal(ErrorCode.THROTTLED, over, owner.refuse()));
+        }
+        closeWhenSent();
+    }
+
+    private void send(Held first) {
+        ClientProducer open = Objects.requireNonNull(producer);
+        BufferedPublish publish = first.publish;
+        long sequence = publish.sequence() == 0 ? open.nextSequence() : publish.sequence();
+        unconfirmed.put(sequence, first);
+        BufferedPublish.Parts parts = publish.transaction();
+        List<BufferedPublish> batch = first.share == null ? List.of(publish) : batch(publish, sequence, open.room());
+        open.append(new Batch(
+                publish.flags() | (parts == null ? 0 : Publish.TRANSACTION),
+                sequence,
+                parts == null ? BufferedPublish.sectionsOf(batch) : parts.sections(),
+                publish.receipts(),
+                BufferedPublish.messagesOf(batch),
+                parts == null ? List.of() : parts.settlements(),
+                null));
+    }
+
+    /** The session refuses a batch as a whole. So it has one queue, and no message that is too large. */
+    private List<BufferedPublish> batch(BufferedPublish first, long sequence, long credit) {
+        int maxBytes = connection.maxMessageBytes();
+        if (!isPlain(first, maxBytes)) {
+            return List.of(first);
+        }
+        List<BufferedPublish> batch = new ArrayList<>();
+        batch.add(first);
+        ClientConnection.BatchLimit room = room(first);
+        long left = Math.min(credit, Math.min(BATCH_BYTES, room.bytes())) - first.cost();
+        for (Held head = held.peek(); head != null && batch.size() < room.count(); head = held.peek()) {
+            BufferedPublish next = head.publish;
+            left -= next.cost();
+            if (left < 0
+                    || !isPlain(next, maxBytes)
+                    || next.flags() != first.flags()
+                    || !next.target().hasDestinationOf(first.target())) {
+                break;
+            }
+            unconfirmed.put(sequence + batch.size(), release(held.remove()));
+            batch.add(next);
+        }
+        return batch;
+    }
+
+    private ClientConnection.BatchLimit room(BufferedPublish first) {
+        ClientConnection.BatchLimit room = connection.batchLimit();
+        PublishRules rules = connection.publishRules();
+        if (rules == null) {
+            return room;
+        }
+        return room.within(rules.step(name.group(), first));
+    }
+
+    private static boolean isPlain(BufferedPublish publish, int maxBytes) {
+        return publish.transaction() == null
+                && publish.receipts().isEmpty()
+                && publish.sequence() == 0
+                && !publish.reject()
+                && publish.bytes() <= maxBytes;
+    }
+
+    @Override
+    public void confirmed(Ranges sequences, long firstOffset) {
+        busySinceNs = NOT_BUSY;
+        for (int i = 0; i < sequences.count(); i++) {
+            for (long sequence = sequences.first(i); sequence <= sequences.last(i); sequence++) {
+                Held one = unconfirmed.remove(sequence);
+                if (one != null) {
+                    answersOf(one).confirmed(one.publish);
+                }
+            }
+        }
+        pumpLater();
+        leaveWhenAnswered();
+    }
+
+    @Override
+    public void unrouted(long sequence, int firstIndex, int count) {
+        Held one = unconfirmed.get(sequence);
+        if (one != null) {
+            answersOf(one).unrouted(one.publish, firstIndex, count);
+        }
+    }
+
+    @Override
+    public void rejected(long first, long last, Refusal refusal) {
+        for (long sequence = first; sequence <= last; sequence++) {
+            Held one = unconfirmed.remove(sequence);
+            if (one != null) {
+                reject(one, refusal);
+            }
+        }
+        pumpLater();
+        leaveWhenAnswered();
+    }
+
+    /** The client publishes no more here; what it published goes out first. */
+    void close(boolean alsoForget) {
+        closing = true;
+        forget = alsoForget;
+        closeWhenSent();
+    }
+
+    /** Another one takes its place. The client learns the outcome of everything that is held here first. */
+    void reopened() {
+        rejectHeld(
+                Refusal.of(ErrorCode.UNAVAILABLE, "not sent before the producer was opened again: publish it again"));
+        close(false);
+    }
+
+    private void closeWhenSent() {
+        ClientProducer open = producer;
+        if (closing && open != null && held.isEmpty()) {
+            closing = false;
+            left = true;
+            stopWaiting();
+            open.close(forget);
+            leaveWhenAnswered();
+        }
+    }
+
+    private void leaveWhenAnswered() {
+        if (left && unconfirmed.isEmpty()) {
+            owner.done(this);
+        }
+    }
+
+    /** Whether to ask again. The clients of a sender may have no way to hear of a refusal, and wait instead. */
+    boolean opensAgainAfter(Refusal refusal) {
+        Held first = held.choose(false, any -> true);
+        return refusal.code.retryable()
+                && first != null
+                && first.share != null
+                && owner.nowNs() - openingSinceNs < OPEN_PATIENCE_NS;
+    }
+
+    @Override
+    public void closed(Refusal why) {
+        if (isOpen() && why.code == ErrorCode.UNAVAILABLE && canRenew()) {
+            renew();
+        } else {
+            owner.closed(this, why);
+            end(why);
+        }
+    }
+
+    /** The producer is gone. Messages without an outcome may be stored or not. */
+    void end(Refusal why) {
+        producer = null;
+        stopWaiting();
+        String remedy = name.isNamed() ? "" : ": publish it again, unless a duplicate would do harm";
+        Refusal unknown = Refusal.of(
+                ErrorCode.UNAVAILABLE, why.reason + "; whether the message was stored is not known" + remedy);
+        unconfirmed.values().forEach(one -> reject(one, unknown));
+        unconfirmed.clear();
+        String unsent = name.isNamed() ? "" : "; the message was not stored: publish it again";
+        rejectHeld(Refusal.of(ErrorCode.UNAVAILABLE, why.reason + unsent));
+    }
+
+    void rejectHeld(Refusal refusal) {
+        while (!held.isEmpty()) {
+            held.removeAll(any -> true).forEach(one -> reject(release(one), refusal));
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.sluice.gateway.buffered;
+
+import io.sluice.gateway.spi.BufferedPublish;
+import io.sluice.gateway.spi.BufferedPublishers.ProducerName;
+import io.sluice.protocol.ExchangeSpec;
+import io.sluice.protocol.MappedNames;
+import io.sluice.protocol.MessageFormat;
+import io.sluice.protocol.Partitioner;
+import io.sluice.protocol.Partitions;
+import io.sluice.protocol.Routing;
+import io.sluice.protocol.frame.Publish;
+import io.sluice.tenantmanager.api.TenantView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the unnumbered publishes of one client in one group straight to their partitions.
+ *
+ * <p>What passes an exchange or is part of a transaction must go to the home group, which forwards it. A direct publish
+ * could overtake that, so from then on all go that way. <em>Confined to:</em> the connection's event loop.
+ */
+final class PartitionChoice {
+    /** Messages without a key go to one partition until the turn ends, or they are so many. */
+    private static final int TURN_COUNT = 128;
+
+    private final BufferedProducers owner;
+    private final ProducerName home;
+    private final List<ProducerName> partitions = new ArrayList<>();
+    private boolean forwards;
+    private int turn;
+    private int leftInTurn;
+
+    PartitionChoice(BufferedProducers owner, ProducerName home) {
+        this.owner = owner;
+        this.home = home;
+    }
+
+    /** The producers that it may have used. */
+    List<ProducerName> partitions() {
+        return partitions;
+    }
+
+    /** Whether it chooses only the home group any more. */
+    boolean forwards() {
+        return forwards;
+    }
+
+    ProducerName choose(BufferedPublish publish, TenantView tenant) {
+        if (forwards) {
+            return home;
+        }
+        String queue = publish.transaction() == null && publish.receipts().isEmpty() ? onlyQueue(publish) : null;
+        if (queue == null) {
+            forwards = publish.sections().stream().anyMatch(section -> mayBeForwarded(section, tenant));
+            return home;
+        }
+        Partitioner partitioner = tenant.partitioner(home.group(), queue);
+        if (partitioner == null) {
+            return home;
+        }
+        while (partitions.size() < partitioner.count()) {
+            partitions.add(new ProducerName(Partitions.address(home.group(), partitions.size()), "", true));
+        }
+        int own = partitioner.partition(publish.message(), publish.message().position());
+        return partitions.get(own == Partitioner.ANY ? inTurn(partitioner) : own);
+    }
+
+    /** Null if only the home group can tell where, or whether, the message is stored. */
+    private static @Nullable String onlyQueue(BufferedPublish publish) {
+        Routing routing = publish.target().routing();
+        if (routing == null) {
+            return publish.target().presence() == 0 ? publish.queue() : null;
+        }
+        return ExchangeSpec.isDefault(routing.exchange()) && routing.moreKeys().isEmpty()
+                ? MappedNames.queue(
+                        MessageFormat.key(publish.message(), publish.message().position()))
+                : null;
+    }
+
+    private boolean mayBeForwarded(Publish.Section section, TenantView tenant) {
+        String prefix = home.group() + "/";
+        String queue =
+                section.queue().startsWith(prefix) ? section.queue().substring(prefix.length()) : section.queue();
+        return section.routing() != null || tenant.partitioner(home.group(), queue) != null;
+    }
+
+    /** By chance, since one counter would fall in step with a client that alternates between queues. */
+    private int inTurn(Partitioner partitioner) {
+        if (leftInTurn == 0) {
+            leftInTurn = TURN_COUNT;
+            turn = ThreadLocalRandom.current().nextInt();
+            owner.atEndOfTurn(() -> leftInTurn = 0);
+        }
+        leftInTurn--;
+        return partitioner.inTurn(turn, each -> owner.isStalled(partitions.get(each)));
+    }
+}

@@ -1,0 +1,5 @@
+/** Divides the turns of an event loop among its clients. */
+@NullMarked
+package io.sluice.gateway.scheduling;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package io.sluice.gateway.spi.session;
+
+import io.sluice.gateway.spi.HeapCharge;
+import io.sluice.gateway.spi.Timers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Lines up the changes of queues on one event loop, and repeats those that were throttled or met an election. Clients
+ * of other brokers send many at once, and repeat none.
+ *
+ * <p><em>Invariants:</em> a tenant begins at most one call in a turn. Calls for one name never overlap, so the second
+ * sees what the first has made. <em>Confined to:</em> the event loop.
+ *
+ * @param <T> the outcome of an attempt
+ */
+public final class QueueChangeScheduler<T> {
+    /** Half of what a tenant may have open on a node, which leaves room for its use of the admin API. */
+    private static final int MAX_AT_ONCE = 4;
+
+    private static final int FIRST_PAUSE_MS = 20;
+    private static final int LONGEST_PAUSE_MS = 1_000;
+
+    /** The heap of a call, with its futures. */
+    private static final int CALL_BYTES = 500;
+
+    private final Timers timers;
+    private final Predicate<T> isOpen;
+    private final T tooLate;
+    private final Map<Long, TenantCalls> tenants = new HashMap<>();
+
+    private final class TenantCalls {
+        final ArrayDeque<WaitingCall<T>> waiting = new ArrayDeque<>();
+        final Set<String> running = new HashSet<>();
+        boolean woken;
+    }
+
+    private record WaitingCall<T>(
+            AdapterSession client, String name, long endNs, Supplier<Future<T>> attempt, Promise<T> outcome) {}
+
+    /**
+     * @param isOpen whether an outcome calls for another attempt
+     * @param tooLate the outcome of a call whose time ends before its first attempt
+     */
+    public QueueChangeScheduler(Timers timers, Predicate<T> isOpen, T tooLate) {
+        this.isOpen = isOpen;
+        this.tooLate = tooLate;
+        this.timers = timers;
+    }
+
+    /** Makes attempts while their outcome is open. None begins after that time. */
+    public Future<T> run(AdapterSession client, String name, int waitMs, Supplier<Future<T>> attempt) {
+        long tenantId = client.caller().key().tenantId();
+        WaitingCall<T> call =
+                new WaitingCall<>(client, name, timers.nowNs() + waitMs * 1_000_000L, attempt, Promise.promise());
+        TenantCalls calls = tenants.computeIfAbsent(tenantId, id -> new TenantCalls());
+        calls.waiting.add(call);
+        wake(tenantId, calls);
+        HeapCharge charge = client.core.heap().part(CALL_BYTES);
+        return call.outcome.future().andThen(ended -> charge.close());
+    }
+
+    /** Drops the waiting calls of a client that has ended. They get no outcome. */
+    public void forget(AdapterSession client) {
+        TenantCalls calls = tenants.get(client.caller().key().tenantId());
+        if (calls != null) {
+            calls.waiting.removeIf(call -> call.client.equals(client));
+        }
+    }
+
+    private void wake(long tenantId, TenantCalls calls) {
+        if (!calls.woken) {
+            calls.woken = true;
+            timers.after(0, () -> beginNext(tenantId, calls));
+        }
+    }
+
+    private void beginNext(long tenantId, TenantCalls calls) {
+        calls.woken = false;
+        WaitingCall<T> call = calls.waiting.peek();
+        if (call == null && calls.running.isEmpty()) {
+            tenants.remove(tenantId);
+        } else if (call != null && calls.running.size() < MAX_AT_ONCE && calls.running.add(call.name)) {
+            calls.waiting.remove();
+            call.outcome.future().onComplete(ended -> {
+                calls.running.remove(call.name);
+                wake(tenantId, calls);
+            });
+            wake(tenantId, calls);
+            attempt(call, FIRST_PAUSE_MS, tooLate);
+        }
+    }
+
+    private void attempt(WaitingCall<T> call, int pauseMs, T last) {
+        if (timers.nowNs() - call.endNs > 0 || call.client.hasEnded()) {
+            call.outcome.complete(last);
+            return;
+        }
+        // Inside compose, an exception fails the call and so frees its place.
+        Future.succeededFuture().compose(begun -> call.attempt.get()).onComplete(ended -> {
+            if (ended.succeeded() && isOpen.test(ended.result())) {
+                timers.after(pauseMs, () -> attempt(call, Math.min(2 * pauseMs, LONGEST_PAUSE_MS), ended.result()));
+            } else {
+                call.outcome.handle(ended);
+            }
+        });
+    }
+}
