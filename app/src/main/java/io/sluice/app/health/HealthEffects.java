@@ -4,8 +4,8 @@ import io.sluice.app.start.Readiness;
 import io.sluice.gateway.Gateway;
 import io.sluice.log.api.LogMembership;
 import io.sluice.log.api.LogNode;
-import io.sluice.log.api.health.Ailment;
-import io.sluice.log.api.health.Judgement;
+import io.sluice.log.api.health.HealthProblem;
+import io.sluice.log.api.health.HealthVerdict;
 import io.sluice.metrics.Event;
 import io.sluice.metrics.Events;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what a {@link Judgement} says. Whatever can block runs on a thread of its own. That includes log lines, which
+ * Does what a {@link HealthVerdict} says. Whatever can block runs on a thread of its own. That includes log lines, which
  * may go to the disk that hangs. <em>Confined to:</em> the thread of {@link HealthWatch}.
  */
 public final class HealthEffects implements AutoCloseable {
@@ -37,7 +37,7 @@ public final class HealthEffects implements AutoCloseable {
     private final Runnable halt;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(HealthWatch::newThread);
-    private @Nullable Ailment sentAwayFor;
+    private @Nullable HealthProblem sentAwayFor;
     private volatile String logged = "";
 
     /**
@@ -59,27 +59,27 @@ public final class HealthEffects implements AutoCloseable {
         this.halt = halt;
     }
 
-    void apply(Judgement judgement) {
-        Ailment overdue = judgement.overdue();
+    void apply(HealthVerdict verdict) {
+        HealthProblem overdue = verdict.overdue();
         readiness.judged(
-                judgement.unready().stream().map(Ailment::text).toList(), overdue == null ? "" : overdue.text());
-        logs.health().mute(judgement.muted());
-        judgement.handOver().forEach((log, node) -> start("transfer " + log, () -> transfer(log, node)));
-        if (judgement.probeDisk()) {
+                verdict.unready().stream().map(HealthProblem::text).toList(), overdue == null ? "" : overdue.text());
+        logs.health().mute(verdict.muted());
+        verdict.handOver().forEach((log, node) -> start("transfer " + log, () -> transfer(log, node)));
+        if (verdict.probeDisk()) {
             start("probe", logs.health()::probeDisk);
         }
-        directClients(judgement.vitals().node(), judgement.sendAway());
-        String state = String.join("; ", judgement.vitals().reasons())
+        directClients(verdict.vitals().node(), verdict.sendAway());
+        String state = String.join("; ", verdict.vitals().reasons())
                 + (sentAwayFor == null ? "" : "; clients are asked to try other nodes");
         if (!state.equals(logged)) {
-            start("log", () -> log(judgement.vitals().node(), state));
+            start("log", () -> log(verdict.vitals().node(), state));
         }
-        if (overdue != null && judgement.ends()) {
+        if (overdue != null && verdict.ends()) {
             start("end", () -> end(overdue));
         }
     }
 
-    private void directClients(String self, @Nullable Ailment reason) {
+    private void directClients(String self, @Nullable HealthProblem reason) {
         if (reason == sentAwayFor) {
             return;
         }
@@ -87,9 +87,9 @@ public final class HealthEffects implements AutoCloseable {
         if (reason == null) {
             gateway.serveAgain();
         } else {
-            gateway.turnAway(reason.text(), otherAddresses.get(), reason != Ailment.NO_LEADER);
+            gateway.turnAway(reason.text(), otherAddresses.get(), reason != HealthProblem.NO_LEADER);
         }
-        if (reason == Ailment.NO_LEADER) {
+        if (reason == HealthProblem.NO_LEADER) {
             events.happened(Event.Kind.NODE_CUT_OFF, self, "Node " + self + " reaches no leader.");
         }
     }
@@ -116,7 +116,7 @@ public final class HealthEffects implements AutoCloseable {
         }
     }
 
-    private void end(Ailment stall) {
+    private void end(HealthProblem stall) {
         try {
             CompletableFuture.runAsync(
                             () -> LOG.error(

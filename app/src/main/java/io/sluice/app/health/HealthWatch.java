@@ -3,9 +3,9 @@ package io.sluice.app.health;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.config.SluiceConfig;
 import io.sluice.log.api.LogHealth;
-import io.sluice.log.api.health.Ailment;
+import io.sluice.log.api.health.HealthProblem;
 import io.sluice.log.api.health.HealthRule;
-import io.sluice.log.api.health.Judgement;
+import io.sluice.log.api.health.HealthVerdict;
 import io.sluice.log.api.health.Observation;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.metrics.Meters;
@@ -46,17 +46,17 @@ public final class HealthWatch implements AutoCloseable {
         this.reports = reports;
     }
 
-    /** Returns after the first judgement. */
+    /** Returns after the first verdict. */
     public void start(Meters meters) {
         logs.onVitals(vitals -> heard(vitals, Vitals.Port.RAFT));
         reports.onVitals(vitals -> heard(vitals, Vitals.Port.BUS));
-        for (Ailment ailment : Ailment.values()) {
+        for (HealthProblem problem : HealthProblem.values()) {
             meters.gauge(
                     "sluice_node_unhealthy",
                     "1 while this node is unhealthy for the reason",
-                    () -> told != null && told.ailments().contains(ailment) ? 1 : 0,
+                    () -> told != null && told.problems().contains(problem) ? 1 : 0,
                     "reason",
-                    ailment.label());
+                    problem.label());
         }
         look();
         var unused = thread.scheduleWithFixedDelay(
@@ -67,16 +67,16 @@ public final class HealthWatch implements AutoCloseable {
         rule.heard(vitals, port);
     }
 
-    private synchronized Judgement judge(Observation seen, long nowMs) {
+    private synchronized HealthVerdict judge(Observation seen, long nowMs) {
         return rule.judge(seen, nowMs);
     }
 
     private void look() {
         try {
             long nowMs = nowMs();
-            Judgement judgement = judge(sensors.observe(nowMs), nowMs);
-            effects.apply(judgement);
-            tell(judgement.vitals(), nowMs);
+            HealthVerdict verdict = judge(sensors.observe(nowMs), nowMs);
+            effects.apply(verdict);
+            tell(verdict.vitals(), nowMs);
         } catch (RuntimeException e) {
             if (!thread.isShutdown()) {
                 LOG.error("the health of this node could not be judged", e);

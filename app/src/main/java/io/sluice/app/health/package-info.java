@@ -1,4 +1,4 @@
-/** Measures a node's health, and acts on the judgement. */
+/** Measures a node's health, and acts on the verdict. */
 @NullMarked
 package io.sluice.app.health;
 

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 public final class Readiness {
     private final Map<String, BooleanSupplier> conditions = new LinkedHashMap<>();
     private volatile boolean draining;
-    private volatile List<String> ailments = List.of();
+    private volatile List<String> problems = List.of();
     private volatile String failure = "";
 
     /** Only before the first {@link #missing}. @param condition quick, never blocks */
@@ -36,9 +36,9 @@ public final class Readiness {
         draining = true;
     }
 
-    /** Takes the judgement of the node's health. @param lasting see {@link #failure} */
+    /** Takes the verdict of the node's health. @param lasting see {@link #failure} */
     public void judged(List<String> unready, String lasting) {
-        ailments = unready;
+        problems = unready;
         failure = lasting;
     }
 
@@ -49,7 +49,7 @@ public final class Readiness {
 
     /** Empty when ready. */
     public List<String> missing() {
-        List<String> missing = new ArrayList<>(ailments);
+        List<String> missing = new ArrayList<>(problems);
         if (draining) {
             missing.add("the node is shutting down");
         }

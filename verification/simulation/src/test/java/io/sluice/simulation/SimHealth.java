@@ -1,9 +1,9 @@
 package io.sluice.simulation;
 
 import io.sluice.gateway.spi.ClientLink.Dismissal;
-import io.sluice.log.api.health.Ailment;
+import io.sluice.log.api.health.HealthProblem;
 import io.sluice.log.api.health.HealthRule;
-import io.sluice.log.api.health.Judgement;
+import io.sluice.log.api.health.HealthVerdict;
 import io.sluice.log.api.health.Observation;
 import io.sluice.log.api.health.Vitals;
 import io.sluice.protocol.ErrorCode;
@@ -19,7 +19,7 @@ final class SimHealth {
     private final SimNode node;
     private final Process process;
     private final HealthRule rule;
-    private Ailment sentAwayFor;
+    private HealthProblem sentAwayFor;
     private Vitals told;
     private long toldMs;
 
@@ -37,10 +37,10 @@ final class SimHealth {
 
     private void look() {
         process.after(HealthRule.EVERY_MS * World.MILLI_NS, this::look);
-        Judgement judgement = rule.judge(observe(), cluster.world.nowMs());
-        tell(judgement.vitals());
+        HealthVerdict verdict = rule.judge(observe(), cluster.world.nowMs());
+        tell(verdict.vitals());
         if (!cluster.ignoresHealth) {
-            obey(judgement);
+            obey(verdict);
         }
     }
 
@@ -62,8 +62,8 @@ final class SimHealth {
     /** Changes go over Raft's port at once. On the bus they wait for the next report. */
     private void tell(Vitals vitals) {
         boolean due = cluster.world.nowMs() - toldMs >= REPEAT_VITALS_MS;
-        if (told != null && !vitals.ailments().equals(told.ailments())) {
-            cluster.world.note(node.id + " has " + vitals.ailments());
+        if (told != null && !vitals.problems().equals(told.problems())) {
+            cluster.world.note(node.id + " has " + vitals.problems());
         }
         if (due || !vitals.equals(told)) {
             send(vitals, Vitals.Port.RAFT);
@@ -86,32 +86,32 @@ final class SimHealth {
         }
     }
 
-    private void obey(Judgement judgement) {
+    private void obey(HealthVerdict verdict) {
         for (SimRaft raft : cluster.rafts) {
-            raft.replicas.get(node.id).muted = judgement.muted().contains(name(raft));
-            if (judgement.handOver().containsKey(name(raft))) {
-                raft.transfer(node.id, judgement.handOver().get(name(raft)));
+            raft.replicas.get(node.id).muted = verdict.muted().contains(name(raft));
+            if (verdict.handOver().containsKey(name(raft))) {
+                raft.transfer(node.id, verdict.handOver().get(name(raft)));
             }
         }
-        if (judgement.probeDisk()) {
+        if (verdict.probeDisk()) {
             process.forces.call(() -> process.reads.call(() -> {}));
         }
-        if (cluster.clientsLeaveEarly && judgement.sendAway() != sentAwayFor) {
-            directClients(judgement.sendAway());
+        if (cluster.clientsLeaveEarly && verdict.sendAway() != sentAwayFor) {
+            directClients(verdict.sendAway());
         }
-        if (judgement.ends()) {
+        if (verdict.ends()) {
             cluster.restart(node.id);
         }
     }
 
-    private void directClients(Ailment reason) {
+    private void directClients(HealthProblem reason) {
         sentAwayFor = reason;
         if (reason == null) {
             node.loop().redirect().end();
         } else {
             cluster.world.note(node.id + " sends its clients away: " + reason);
             Dismissal away = new Dismissal(ErrorCode.UNAVAILABLE, reason.text(), List.of());
-            node.loop().redirect().begin(away, reason != Ailment.NO_LEADER);
+            node.loop().redirect().begin(away, reason != HealthProblem.NO_LEADER);
         }
     }
 }

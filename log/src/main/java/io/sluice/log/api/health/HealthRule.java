@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Judges one node from what it observes of itself and hears of the others.
  *
- * <p><em>Invariants:</em> a node gives work up only for an ailment that is confirmed and still present, and only to
+ * <p><em>Invariants:</em> a node gives work up only for a problem that is confirmed and still present, and only to
  * nodes without a sign of it. So nodes that suffer alike change nothing. Time in which the process did not run does not
  * count. <em>Confined to:</em> one thread at a time.
  */
@@ -32,7 +32,7 @@ public final class HealthRule {
     private final String self;
     private final long maxStallMs;
     private final PeerLinks links;
-    private final OwnAilments own;
+    private final OwnHealthProblems own;
     private final Symptom worseThanOthers = new Symptom(SKEW_MS, 0);
     private final Map<String, Attempt> attempts = new HashMap<>();
     private Set<String> muted = Set.of();
@@ -55,7 +55,7 @@ public final class HealthRule {
         this.self = self;
         this.maxStallMs = maxStallMs == 0 ? Long.MAX_VALUE : maxStallMs;
         this.links = new PeerLinks(self);
-        this.own = new OwnAilments(links);
+        this.own = new OwnHealthProblems(links);
         this.lastMs = nowMs;
     }
 
@@ -63,7 +63,7 @@ public final class HealthRule {
         links.put(vitals, port);
     }
 
-    public Judgement judge(Observation seen, long nowMs) {
+    public HealthVerdict judge(Observation seen, long nowMs) {
         long stepMs = Math.min(nowMs - lastMs, LONGEST_STEP_MS);
         lastMs = nowMs;
         links.update(stepMs);
@@ -74,15 +74,15 @@ public final class HealthRule {
                 .filter(this::mustBeMuted)
                 .map(Observation.Log::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        Ailment sendAway = sendAway(stepMs);
-        Ailment overdue = own.stalledFor(maxStallMs);
-        List<Ailment> unready = own.confirmed().stream()
-                .filter(ailment -> ailment.isGrave() && (ailment == overdue || !isSharedStall(ailment)))
+        HealthProblem sendAway = sendAway(stepMs);
+        HealthProblem overdue = own.stalledFor(maxStallMs);
+        List<HealthProblem> unready = own.confirmed().stream()
+                .filter(problem -> problem.isGrave() && (problem == overdue || !isSharedStall(problem)))
                 .toList();
-        boolean probeDisk = own.signs().contains(Ailment.DISK_SLOW)
-                || links.peers().anyMatch(peer -> peer.signs().contains(Ailment.DISK_SLOW));
+        boolean probeDisk = own.signs().contains(HealthProblem.DISK_SLOW)
+                || links.peers().anyMatch(peer -> peer.signs().contains(HealthProblem.DISK_SLOW));
         boolean ends = overdue != null && sendAway != null && muted.size() == held.size();
-        return new Judgement(vitals(seen), unready, sendAway, handOver(held), muted, probeDisk, overdue, ends);
+        return new HealthVerdict(vitals(seen), unready, sendAway, handOver(held), muted, probeDisk, overdue, ends);
     }
 
     private Vitals vitals(Observation seen) {
@@ -94,17 +94,17 @@ public final class HealthRule {
         return new Vitals(self, own.confirmed(), own.signs(), links.heard(), links.heardFully(), cut, leaders);
     }
 
-    /** A measure begins for an acute ailment, and lasts until that has healed. */
-    private Stream<Ailment> grounds(boolean hasBegun) {
+    /** A measure begins for an acute problem, and lasts until that has healed. */
+    private Stream<HealthProblem> grounds(boolean hasBegun) {
         return (hasBegun ? own.confirmed() : own.acute()).stream();
     }
 
     private boolean mustBeMuted(Observation.Log log) {
         return grounds(muted.contains(log.name()))
-                .anyMatch(ailment -> ailment.isStall() && othersCanElect(log, ailment));
+                .anyMatch(problem -> problem.isStall() && othersCanElect(log, problem));
     }
 
-    private boolean othersCanElect(Observation.Log log, Ailment stall) {
+    private boolean othersCanElect(Observation.Log log, HealthProblem stall) {
         List<Vitals> fit =
                 links.voters(log).filter(peer -> isFreeOf(stall, peer)).toList();
         return fit.stream()
@@ -113,28 +113,28 @@ public final class HealthRule {
                         .count()));
     }
 
-    private static boolean isFreeOf(Ailment ailment, Vitals peer) {
-        return !peer.signs().contains(ailment) && peer.ailments().stream().noneMatch(Ailment::isStall);
+    private static boolean isFreeOf(HealthProblem problem, Vitals peer) {
+        return !peer.signs().contains(problem) && peer.problems().stream().noneMatch(HealthProblem::isStall);
     }
 
     /** If all nodes were unready, a load balancer would turn a slow cluster into none. */
-    private boolean isSharedStall(Ailment ailment) {
-        return ailment.isStall()
+    private boolean isSharedStall(HealthProblem problem) {
+        return problem.isStall()
                 && !links.heard().isEmpty()
-                && links.peers().noneMatch(peer -> isFreeOf(ailment, peer));
+                && links.peers().noneMatch(peer -> isFreeOf(problem, peer));
     }
 
-    private @Nullable Ailment sendAway(long stepMs) {
-        Optional<Ailment> worst = grounds(worseThanOthers.isConfirmed() || !muted.isEmpty())
-                .filter(Ailment::isGrave)
-                .filter(ailment -> links.peers()
-                        .anyMatch(peer -> isFreeOf(ailment, peer) && (ailment.isStall() || peer.canServe())))
+    private @Nullable HealthProblem sendAway(long stepMs) {
+        Optional<HealthProblem> worst = grounds(worseThanOthers.isConfirmed() || !muted.isEmpty())
+                .filter(HealthProblem::isGrave)
+                .filter(problem -> links.peers()
+                        .anyMatch(peer -> isFreeOf(problem, peer) && (problem.isStall() || peer.canServe())))
                 .findFirst();
         if (worseThanOthers.update(worst.isPresent(), stepMs)) {
             return worst.orElseThrow();
         }
         // A node that is cut off from all cannot know whether another one serves.
-        return own.confirmed().contains(Ailment.NO_LEADER) ? Ailment.NO_LEADER : null;
+        return own.confirmed().contains(HealthProblem.NO_LEADER) ? HealthProblem.NO_LEADER : null;
     }
 
     private Map<String, String> handOver(List<Observation.Log> held) {
@@ -152,15 +152,15 @@ public final class HealthRule {
         return moves;
     }
 
-    private static int slowness(Stream<Ailment> ailments) {
-        return ailments.mapToInt(Ailment::slowness).max().orElse(0);
+    private static int slowness(Stream<HealthProblem> problems) {
+        return problems.mapToInt(HealthProblem::slowness).max().orElse(0);
     }
 
     private List<String> betterLeaders(Observation.Log log) {
-        List<Ailment> acute = own.acute();
-        boolean isShort = acute.contains(Ailment.DISK_SHORT);
+        List<HealthProblem> acute = own.acute();
+        boolean isShort = acute.contains(HealthProblem.DISK_SHORT);
         long roomCount = links.voters(log)
-                .filter(peer -> !peer.signs().contains(Ailment.DISK_SHORT))
+                .filter(peer -> !peer.signs().contains(HealthProblem.DISK_SHORT))
                 .count();
         // Without a majority that has room, every leader refuses publishes.
         boolean roomHelps = log.isMajority(roomCount + (isShort ? 0 : 1));
@@ -171,8 +171,8 @@ public final class HealthRule {
                 links.cut(Symptom::isAcute).size());
         Function<Vitals, Handicap> handicap = peer -> new Handicap(
                 slowness(Stream.concat(
-                        peer.ailments().stream(), peer.signs().stream().filter(acute::contains))),
-                roomHelps && peer.signs().contains(Ailment.DISK_SHORT),
+                        peer.problems().stream(), peer.signs().stream().filter(acute::contains))),
+                roomHelps && peer.signs().contains(HealthProblem.DISK_SHORT),
                 peer.cut().size());
         return links.voters(log)
                 .filter(peer -> self.equals(peer.leaders().get(log.name())))

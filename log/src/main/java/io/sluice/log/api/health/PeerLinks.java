@@ -49,7 +49,8 @@ final class PeerLinks {
         running.remove(self);
         cuts.keySet().retainAll(running);
         for (String node : running) {
-            cuts.computeIfAbsent(node, first -> new Symptom(Ailment.LINK_CUT)).update(!isWhole(node), stepMs);
+            cuts.computeIfAbsent(node, first -> new Symptom(HealthProblem.LINK_CUT))
+                    .update(!isWhole(node), stepMs);
         }
     }
 

@@ -13,7 +13,7 @@ final class Symptom {
         this.healMs = healMs;
     }
 
-    Symptom(Ailment of) {
+    Symptom(HealthProblem of) {
         this(of.confirmMs, of.healMs);
     }
 

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * What a node tells the others of its health, over both the Raft port and the bus.
  *
- * @param ailments that are confirmed
- * @param signs ailments of its disk, machines or heap that it was near to lately
+ * @param problems that are confirmed
+ * @param signs problems of its disk, machines or heap that it was near to lately
  * @param heard nodes whose vitals arrive over at least one port
  * @param heardFully nodes whose vitals arrive over both
  * @param cut running nodes to which its link is, or lately was, incomplete
@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  */
 public record Vitals(
         String node,
-        List<Ailment> ailments,
-        List<Ailment> signs,
+        List<HealthProblem> problems,
+        List<HealthProblem> signs,
         List<String> heard,
         List<String> heardFully,
         List<String> cut,
@@ -33,21 +33,21 @@ public record Vitals(
     }
 
     public boolean canServe() {
-        return ailments.stream().noneMatch(Ailment::isGrave);
+        return problems.stream().noneMatch(HealthProblem::isGrave);
     }
 
-    /** The ailments in words, the worst first. A stall stands alone, since it causes most of the others. */
+    /** The problems in words, the worst first. A stall stands alone, since it causes most of the others. */
     public List<String> reasons() {
-        return ailments.stream()
-                .limit(ailments.stream().anyMatch(Ailment::isStall) ? 1 : ailments.size())
-                .map(each -> each == Ailment.LINK_CUT ? each.text() + " " + String.join(", ", cut) : each.text())
+        return problems.stream()
+                .limit(problems.stream().anyMatch(HealthProblem::isStall) ? 1 : problems.size())
+                .map(each -> each == HealthProblem.LINK_CUT ? each.text() + " " + String.join(", ", cut) : each.text())
                 .toList();
     }
 
     public JsonObject toJson() {
         return new JsonObject()
                 .put("node", node)
-                .put("ailments", labels(ailments))
+                .put("ailments", labels(problems))
                 .put("signs", labels(signs))
                 .put("heard", new JsonArray(heard))
                 .put("heardFully", new JsonArray(heardFully))
@@ -55,7 +55,7 @@ public record Vitals(
                 .put("leaders", new JsonObject(new TreeMap<String, Object>(leaders)));
     }
 
-    /** Skips the fields and ailments of later releases. */
+    /** Skips the fields and problems of later releases. */
     public static Vitals of(JsonObject json) {
         Map<String, String> leaders = new TreeMap<>();
         json.getJsonObject("leaders", new JsonObject())
@@ -70,12 +70,12 @@ public record Vitals(
                 leaders);
     }
 
-    private static JsonArray labels(List<Ailment> ailments) {
-        return new JsonArray(ailments.stream().map(Ailment::label).toList());
+    private static JsonArray labels(List<HealthProblem> problems) {
+        return new JsonArray(problems.stream().map(HealthProblem::label).toList());
     }
 
-    private static List<Ailment> labelled(List<String> labels) {
-        return Stream.of(Ailment.values())
+    private static List<HealthProblem> labelled(List<String> labels) {
+        return Stream.of(HealthProblem.values())
                 .filter(each -> labels.contains(each.label()))
                 .toList();
     }

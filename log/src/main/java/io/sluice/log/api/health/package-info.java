@@ -1,4 +1,4 @@
-/** The judgement of a node's health. It has no clock, thread or IO of its own. */
+/** The verdict of a node's health. It has no clock, thread or IO of its own. */
 @NullMarked
 package io.sluice.log.api.health;
 

@@ -41,7 +41,7 @@ final class HealthRuleTest {
         Observation.Heap heap = Observation.Heap.IDLE;
         boolean full;
         boolean stale;
-        Judgement last;
+        HealthVerdict last;
 
         Judged(String id) {
             this.id = id;
@@ -104,12 +104,12 @@ final class HealthRuleTest {
         pass(8);
         assertThat(leaders).doesNotContainValue("n1");
         assertThat(n1.last.muted()).containsExactly("a", "b");
-        assertThat(n1.last.unready()).containsExactly(Ailment.DISK_STALLED);
+        assertThat(n1.last.unready()).containsExactly(HealthProblem.DISK_STALLED);
         assertThat(sentAway).containsExactly("n1");
         assertThat(n3.last.probeDisk()).isTrue();
         assertThat(n1.last.ends()).isFalse();
         pass(23);
-        assertThat(n1.last.vitals().reasons()).containsExactly(Ailment.DISK_STALLED.text());
+        assertThat(n1.last.vitals().reasons()).containsExactly(HealthProblem.DISK_STALLED.text());
         assertThat(n1.last.ends()).isTrue();
     }
 
@@ -127,10 +127,10 @@ final class HealthRuleTest {
     void healedNodeReturns() {
         n1.applyWaitMs = hangs();
         pass(8);
-        assertThat(n1.last.sendAway()).isEqualTo(Ailment.APPLY_STALLED);
+        assertThat(n1.last.sendAway()).isEqualTo(HealthProblem.APPLY_STALLED);
         n1.applyWaitMs = () -> 0;
         pass(6);
-        assertThat(n1.last.vitals().ailments()).isEmpty();
+        assertThat(n1.last.vitals().problems()).isEmpty();
         assertThat(n1.last.muted()).isEmpty();
         assertThat(n1.last.sendAway()).isNull();
     }
@@ -154,9 +154,9 @@ final class HealthRuleTest {
         voters = List.of("n1");
         n1.diskWaitMs = hangs();
         pass(6);
-        assertThat(n1.last.unready()).containsExactly(Ailment.DISK_STALLED);
+        assertThat(n1.last.unready()).containsExactly(HealthProblem.DISK_STALLED);
         pass(60);
-        assertThat(n1.last.overdue()).isEqualTo(Ailment.DISK_STALLED);
+        assertThat(n1.last.overdue()).isEqualTo(HealthProblem.DISK_STALLED);
         assertNothingMoved();
     }
 
@@ -190,7 +190,7 @@ final class HealthRuleTest {
         n1.diskWaitMs = hangs();
         running.remove(n1);
         pass(120);
-        assertThat(n2.last.vitals().ailments()).isEmpty();
+        assertThat(n2.last.vitals().problems()).isEmpty();
         running.add(n1);
         pass(2);
         n1.diskWaitMs = () -> 0;
@@ -262,7 +262,7 @@ final class HealthRuleTest {
         n3.heap = Observation.Heap.IDLE;
         pass(11);
         assertThat(leaders).containsEntry("a", "n3");
-        assertThat(n1.last.sendAway()).isEqualTo(Ailment.COLLECTOR_THRASHING);
+        assertThat(n1.last.sendAway()).isEqualTo(HealthProblem.COLLECTOR_THRASHING);
     }
 
     @Test
@@ -288,7 +288,7 @@ final class HealthRuleTest {
         assertNothingMoved();
         leaders.replaceAll((log, leader) -> "");
         pass(2);
-        assertThat(n1.last.sendAway()).isEqualTo(Ailment.NO_LEADER);
+        assertThat(n1.last.sendAway()).isEqualTo(HealthProblem.NO_LEADER);
         leaders.put("a", "n2");
         pass(1);
         assertThat(n1.last.sendAway()).isNull();

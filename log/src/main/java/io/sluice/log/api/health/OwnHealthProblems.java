@@ -6,11 +6,14 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a node's observations into ailments, and into signs of them. Confined to one thread. */
-final class OwnAilments {
+/**
+ * Derives this node's health problems from its observations. It also tracks <em>signs</em>: problems whose threshold
+ * the node has recently come close to. Confined to one thread.
+ */
+final class OwnHealthProblems {
     private static final long SLOW_MS = 1_000;
     private static final long STALLED_MS = 5_000;
-    /** Longer than an ailment takes to heal, so that nodes which recover together never look unequal. */
+    /** Longer than a problem takes to heal, so that nodes which recover together never look unequal. */
     private static final long SIGN_MS = 8_000;
 
     private static final long TIGHT_HEAP_PERCENT = 70;
@@ -18,15 +21,15 @@ final class OwnAilments {
     private static final long THRASHING_PERCENT = 40;
 
     private final PeerLinks links;
-    private final Map<Ailment, Symptom> symptoms = new EnumMap<>(Ailment.class);
-    private final Map<Ailment, Symptom> signs = new EnumMap<>(Ailment.class);
+    private final Map<HealthProblem, Symptom> symptoms = new EnumMap<>(HealthProblem.class);
+    private final Map<HealthProblem, Symptom> signs = new EnumMap<>(HealthProblem.class);
     /** Bridges the time until the next operation has become slow too. */
     private final Symptom slowDisk = new Symptom(0, 2 * SLOW_MS);
 
     private long diskWaitMs;
     private long applyWaitMs;
 
-    OwnAilments(PeerLinks links) {
+    OwnHealthProblems(PeerLinks links) {
         this.links = links;
     }
 
@@ -35,16 +38,16 @@ final class OwnAilments {
         diskWaitMs = Math.min(seen.diskWaitMs(), diskWaitMs + stepMs);
         applyWaitMs = Math.min(seen.applyWaitMs(), applyWaitMs + stepMs);
         slowDisk.update(diskWaitMs >= SLOW_MS, stepMs);
-        for (Ailment ailment : Ailment.values()) {
+        for (HealthProblem problem : HealthProblem.values()) {
             // Each link is confirmed by itself.
-            symptoms.computeIfAbsent(ailment, of -> of == Ailment.LINK_CUT ? new Symptom(0, 0) : new Symptom(of))
-                    .update(isPresent(ailment, self, seen), stepMs);
-            signs.computeIfAbsent(ailment, of -> new Symptom(0, SIGN_MS)).update(isNear(ailment, seen), stepMs);
+            symptoms.computeIfAbsent(problem, of -> of == HealthProblem.LINK_CUT ? new Symptom(0, 0) : new Symptom(of))
+                    .update(isPresent(problem, self, seen), stepMs);
+            signs.computeIfAbsent(problem, of -> new Symptom(0, SIGN_MS)).update(isNear(problem, seen), stepMs);
         }
     }
 
-    private boolean isPresent(Ailment ailment, String self, Observation seen) {
-        return switch (ailment) {
+    private boolean isPresent(HealthProblem problem, String self, Observation seen) {
+        return switch (problem) {
             case DISK_STALLED -> diskWaitMs >= STALLED_MS;
             case APPLY_STALLED -> applyWaitMs >= STALLED_MS;
             // A collector that lacks CPU is busy too, but it frees the heap.
@@ -62,8 +65,8 @@ final class OwnAilments {
         };
     }
 
-    private boolean isNear(Ailment ailment, Observation seen) {
-        return switch (ailment) {
+    private boolean isNear(HealthProblem problem, Observation seen) {
+        return switch (problem) {
             case DISK_STALLED -> diskWaitMs >= STALLED_MS / 2;
             case DISK_SLOW -> diskWaitMs >= SLOW_MS / 2;
             case APPLY_STALLED -> applyWaitMs >= STALLED_MS / 2;
@@ -84,28 +87,28 @@ final class OwnAilments {
                 .anyMatch(leader -> log.voters().contains(self) ? !leader.isEmpty() : cut.contains(leader));
     }
 
-    List<Ailment> confirmed() {
+    List<HealthProblem> confirmed() {
         return select(symptoms, Symptom::isConfirmed);
     }
 
-    List<Ailment> acute() {
+    List<HealthProblem> acute() {
         return select(symptoms, Symptom::isAcute);
     }
 
-    List<Ailment> signs() {
+    List<HealthProblem> signs() {
         return select(signs, Symptom::isConfirmed);
     }
 
     @Nullable
-    Ailment stalledFor(long ms) {
+    HealthProblem stalledFor(long ms) {
         long minMs = Math.max(ms, STALLED_MS);
         if (diskWaitMs >= minMs) {
-            return Ailment.DISK_STALLED;
+            return HealthProblem.DISK_STALLED;
         }
-        return applyWaitMs >= minMs ? Ailment.APPLY_STALLED : null;
+        return applyWaitMs >= minMs ? HealthProblem.APPLY_STALLED : null;
     }
 
-    private static List<Ailment> select(Map<Ailment, Symptom> all, Predicate<Symptom> state) {
+    private static List<HealthProblem> select(Map<HealthProblem, Symptom> all, Predicate<Symptom> state) {
         return all.entrySet().stream()
                 .filter(each -> state.test(each.getValue()))
                 .map(Map.Entry::getKey)

@@ -2,13 +2,17 @@ package io.sluice.log.api.health;
 
 import java.util.Locale;
 
-/** What can be wrong with a node. Nodes exchange the labels, so these never change. */
-public enum Ailment {
+/**
+ * A reason for which a node is unhealthy. Nodes exchange the labels of these constants, so the names must not change.
+ * <p>A problem is confirmed once its condition has lasted for {@code confirmMs}, and ends once the condition has been
+ * absent for {@code healMs}.
+ */
+public enum HealthProblem {
     DISK_STALLED(true, 0, 5_000, "a read or write of the disk has taken more than 5 s"),
     APPLY_STALLED(true, 0, 5_000, "applying an entry of a log has taken more than 5 s"),
     COLLECTOR_THRASHING(true, 2_000, 5_000, "the heap is nearly full, and the garbage collector thrashes"),
     NO_LEADER(true, 1_250, 0, "the node reaches no leader now"),
-    /** Confirmed later than {@link #LINK_CUT}, so that the leader can move before clients have to. */
+    /** Is confirmed later than {@link #LINK_CUT}, so that the leadership can move before clients have to. */
     LEADER_UNREACHABLE(true, 5_000, 0, "the node does not reach a leader that other nodes reach"),
     CONTROL_STALE(true, 0, 0, "the control shard's leader was not heard of for 5 s, or its changes do not arrive"),
     DISK_SLOW(false, 6_000, 5_000, "reads or writes of the disk keep taking more than 1 s"),
@@ -20,14 +24,17 @@ public enum Ailment {
     private final boolean grave;
     private final String text;
 
-    Ailment(boolean grave, long confirmMs, long healMs, String text) {
+    HealthProblem(boolean grave, long confirmMs, long healMs, String text) {
         this.grave = grave;
         this.confirmMs = confirmMs;
         this.healMs = healMs;
         this.text = text;
     }
 
-    /** Whether it keeps the node from serving clients. The others only make it a worse leader. */
+    /**
+     * Returns whether the problem prevents the node from serving clients. The other problems only make the node a worse
+     * leader.
+     */
     public boolean isGrave() {
         return grave;
     }
@@ -36,7 +43,7 @@ public enum Ailment {
         return this == DISK_STALLED || this == APPLY_STALLED;
     }
 
-    /** How much it slows a leader: 0 not at all, 1 somewhat, 2 to a standstill. */
+    /** Returns how much the problem slows a leader: 0 for not at all, 1 for somewhat, and 2 for a standstill. */
     int slowness() {
         if (isStall()) {
             return 2;
