@@ -30,7 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the lag of consumer groups from stored state, so it needs no coordinator. Safe for any thread. */
+/**
+ * Computes the lag of Kafka consumer groups from their committed offsets and the ends of their streams. It reads only
+ * stored state, so it needs no coordinator. Safe for any thread.
+ */
 public record ConsumerLags(ControlState state, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
@@ -47,15 +50,16 @@ public record ConsumerLags(ControlState state, DataShards shards) {
     }
 
     /**
-     * Some consumer groups.
+     * One page of consumer groups.
      *
-     * @param next continues the list; empty at its end
-     * @param cost in operations: one for every hundred offsets
+     * @param next the cursor of the next page; empty on the last page
+     * @param cost the operations to charge: one for every hundred offsets
      */
     public record Page(List<Group> groups, String next, int cost) {}
 
     /**
-     * Fails if the shard of {@code home} does not answer. The parameters are those of {@link ConsumerGroupPage.Query}.
+     * Reads a page of consumer groups with their lag. Fails if the shard of {@code home} does not respond. The
+     * parameters are those of {@link ConsumerGroupPage.Query}.
      */
     public Future<Page> page(TenantRecord tenant, GroupRecord home, String onlyId, String after, int max) {
         if (!state.has(FormatFeature.KAFKA)) {
@@ -123,7 +127,10 @@ public record ConsumerLags(ControlState state, DataShards shards) {
     }
 
     private record Streams(TenantRecord tenant, GroupRecord home) {
-        /** Null if the topic was deleted, also if another one has its name now. */
+        /**
+         * Returns the partition of the commit, or null if its topic was deleted, even if another topic has that name
+         * now.
+         */
         @Nullable
         QueuePart partOf(Commit commit) {
             QueueRecord first = home.queues().get(commit.queue());
@@ -166,7 +173,9 @@ public record ConsumerLags(ControlState state, DataShards shards) {
             return new Group(row.id(), row.protocolType(), row.memberCount(), topics);
         }
 
-        /** A stream counts its offsets from 1. */
+        /**
+         * Builds a position. It subtracts 1 from the stream's offsets, which count from 1 while Kafka's count from 0.
+         */
         private static Position position(int partition, long offset, long committedMs, @Nullable Report report) {
             Map<String, Long> figures =
                     report == null ? Map.of() : report.details().figures();

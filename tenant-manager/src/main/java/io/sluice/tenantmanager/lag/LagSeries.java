@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The series of one consumer group in one topic. Immutable.
+ * The Prometheus series for the lag of one consumer group in one topic. Immutable.
  *
- * @param labels name, value, name, value …, without the tenant
+ * @param labels alternating names and values, without the tenant
  * @param values one for each of {@link #COLUMNS}
  */
 public record LagSeries(String tenant, List<String> labels, List<Double> values) {
@@ -32,7 +32,10 @@ public record LagSeries(String tenant, List<String> labels, List<Double> values)
                 List.of((double) topic.lag(), (double) topic.missed(), offset, (double) group.memberCount()));
     }
 
-    /** Two equal labels would fail a whole scrape, so a shortened id ends with a hash. */
+    /**
+     * Returns the id as a label. A long id is shortened and ends with a hash, because two equal labels would fail a
+     * whole scrape.
+     */
     static String label(String id) {
         return id.codePointCount(0, id.length()) <= MAX_ID_CHARS
                 ? id
@@ -40,7 +43,7 @@ public record LagSeries(String tenant, List<String> labels, List<Double> values)
                         + HexFormat.of().formatHex(MappedNames.sha256(id));
     }
 
-    /** Those with the greatest lag, the greatest first. */
+    /** Returns the series with the greatest lag, in descending order. */
     static List<LagSeries> furthestBehind(List<LagSeries> all, int max) {
         return all.stream()
                 .sorted(Comparator.comparingDouble(each -> -each.values.get(0)))

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Collects the series of one tenant's consumer groups, one question at a time. Used once. */
+/**
+ * Collects the {@link LagSeries} of one tenant's consumer groups, with one query to a shard at a time. An instance
+ * serves one walk.
+ */
 public final class LagWalk {
     private static final int MAX_PAGES = 100;
     private static final int PAGE_ROWS = 1_000;
@@ -25,12 +28,12 @@ public final class LagWalk {
     private int pageCount;
     private int cost;
 
-    /** @param cost in operations */
+    /** @param cost the number of operations to charge */
     public record Result(List<LagSeries> series, int cost) {}
 
     /**
-     * @param max series to keep, those that are furthest behind
-     * @param silentShards are not asked for consumer groups; the walk adds to them
+     * @param max the number of series to keep, which are those with the greatest lag
+     * @param silentShards the shards to skip; the walk adds those that do not respond
      */
     public LagWalk(ConsumerLags lags, TenantRecord tenant, int max, Set<Integer> silentShards) {
         this.lags = lags;
@@ -46,7 +49,7 @@ public final class LagWalk {
         return this;
     }
 
-    /** Never fails. A topic has no series while one of its shards does not answer. */
+    /** Runs the walk. The future never fails. A topic has no series while one of its shards does not respond. */
     public Future<Result> run() {
         while (homes.hasNext() && pageCount < MAX_PAGES) {
             GroupRecord home = homes.next();

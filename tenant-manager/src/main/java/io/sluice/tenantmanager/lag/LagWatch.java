@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the series of all tenants' consumer groups and transactions for {@code /metrics}, while this node leads the
- * control shard. Rounds run on one context; the series may be read on any thread.
+ * Periodically collects the series of all tenants' consumer groups and transactions for {@code /metrics}, while this
+ * node leads the control shard. Rounds run on one context; the series may be read on any thread.
  */
 public final class LagWatch implements AutoCloseable {
     private static final long PAUSE_MS = 5_000;
     private static final long LONGEST_PAUSE_MS = 60_000;
 
-    /** So that one tenant cannot have all series. */
+    /** The maximum number of series of one tenant, so that it cannot displace all others. */
     private static final int MAX_OF_A_TENANT = 20;
 
     private final Vertx vertx;
@@ -43,7 +43,7 @@ public final class LagWatch implements AutoCloseable {
     private volatile List<Meters.Row> shownStalls = List.of();
     private volatile boolean closed;
 
-    /** @param max series of each name */
+    /** @param max the maximum number of series of each metric */
     public LagWatch(Vertx vertx, ConsumerLags lags, GroupMemberList members, BooleanSupplier leads, int max) {
         this.vertx = vertx;
         this.lags = lags;
@@ -99,7 +99,7 @@ public final class LagWatch implements AutoCloseable {
         closed = true;
     }
 
-    /** One pass through the tenants. Each takes a turn of the event loop. */
+    /** One pass through all tenants. It yields the event loop after each tenant. */
     private final class Round {
         private final long startNs = System.nanoTime();
         private final Set<Integer> silentShards = new HashSet<>();
@@ -131,7 +131,7 @@ public final class LagWatch implements AutoCloseable {
                 shownTransactions = transactions;
                 shownStalls = stalls.rows(MAX_OF_A_TENANT, max);
                 uncommitted.retain(next == null ? lags.state().tenants().keySet() : Set.of());
-                // Many tenants make the rounds rarer.
+                // The pause grows with the duration of the round, so rounds are rarer with many tenants.
                 long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
                 pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs), stalls.nextRound());
                 return;

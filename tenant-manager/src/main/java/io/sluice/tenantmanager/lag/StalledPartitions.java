@@ -46,7 +46,10 @@ final class StalledPartitions {
     private record Stall(Position at, long ms) {
         static final Comparator<Stall> LONGEST_FIRST = Comparator.comparingLong(stall -> -stall.ms);
 
-        /** Such a group may store its offsets elsewhere, and its time then grows for ever. */
+        /**
+         * Returns whether the group has no committed offsets. Such a group may store them elsewhere, and its stall then
+         * grows for ever.
+         */
         boolean lacksOffsets() {
             return at.partition == NONE;
         }

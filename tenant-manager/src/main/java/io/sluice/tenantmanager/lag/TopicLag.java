@@ -3,18 +3,18 @@ package io.sluice.tenantmanager.lag;
 import java.util.List;
 
 /**
- * One consumer group in one topic. Immutable.
+ * The offsets and the lag of one consumer group in one topic. Immutable.
  *
  * @param queue the name of the topic's stream
- * @param partitions those with a committed offset, in order
+ * @param partitions the partitions with a committed offset, in order
  */
 public record TopicLag(String topic, String queue, List<Position> partitions) {
     /**
-     * The group in one partition. Offsets count as in Kafka, from 0.
+     * The consumer group's position in one partition. Offsets count from 0, as in Kafka.
      *
-     * @param offset of the next record that the group reads
-     * @param first of the oldest record; -1 if the shard did not answer
-     * @param end of the next record that is written; likewise
+     * @param offset the offset of the next record that the group reads
+     * @param first the offset of the oldest record; -1 if the shard did not respond
+     * @param end the offset of the next record that is written; -1 if the shard did not respond
      */
     public record Position(int partition, long offset, long committedMs, long first, long end) {
         public boolean isKnown() {
@@ -25,13 +25,13 @@ public record TopicLag(String topic, String queue, List<Position> partitions) {
             return Math.max(0, end - Math.max(offset, first));
         }
 
-        /** The offsets that were deleted before the group has committed them. */
+        /** Returns the number of offsets that were deleted before the group committed them. */
         public long missed() {
             return Math.max(0, first - offset);
         }
     }
 
-    /** Whether all shards have answered. Otherwise sums would be too low. */
+    /** Returns whether the shards of all partitions have responded. Otherwise the sums would be too low. */
     public boolean isKnown() {
         return partitions.stream().allMatch(Position::isKnown);
     }

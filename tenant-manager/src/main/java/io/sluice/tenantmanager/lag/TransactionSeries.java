@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The series of one tenant's unfinished transactions. Immutable.
+ * The Prometheus series of one tenant's unfinished Kafka transactions. Immutable.
  *
- * @param named those that have held readers back for longest, the oldest first
+ * @param named the transactions that have blocked readers longest, oldest first; each gets its own series
  */
 public record TransactionSeries(String tenant, int count, long oldestAgeMs, List<Named> named) {
     static final List<Meters.Column> OF_TENANT = List.of(
@@ -28,19 +28,22 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
 
     private static final int MAX_NAMED = 3;
 
-    /** Flink takes a new id for each transaction, and these must not all become series. */
+    /**
+     * The minimum age for a transaction's own series. Flink takes a new id for each transaction, and these must not all
+     * become series.
+     */
     private static final long NAMED_AGE_MS = 180_000;
 
     private static final int ROWS_OF_A_GROUP = 20;
     private static final int MAX_GROUPS = 100;
 
-    /** @param labels name, value, name, value …, without the tenant */
+    /** @param labels alternating names and values, without the tenant */
     public record Named(List<String> labels, long ageMs) {}
 
     /**
-     * Asks one group at a time, and never fails.
+     * Collects the tenant's series, with a query to one queue group at a time. The future never fails.
      *
-     * @param silentShards their groups are left out; it adds to them
+     * @param silentShards the shards whose groups are skipped; this adds the shards that do not respond
      */
     public static Future<TransactionSeries> collect(
             TransactionReader reader, TenantRecord tenant, Set<Integer> silentShards) {
@@ -52,7 +55,7 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
                     : reader.unfinished(home, TransactionPage.Cursor.NONE, ROWS_OF_A_GROUP)
                             .map(page -> earlier.plus(home.name(), page))
                             .onFailure(failure -> {
-                                // A shard that a group has just left still answers for the others.
+                                // A shard that a group has just left still responds for its other groups.
                                 if (!(failure instanceof ReplyException reply
                                         && reply.failureCode() == ErrorCode.NOT_FOUND.wire())) {
                                     silentShards.add(home.shard());
@@ -63,7 +66,7 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
         return all;
     }
 
-    /** Of {@link #collect}, in operations. */
+    /** Returns the number of operations to charge for {@link #collect}. */
     public static int cost(TenantRecord tenant) {
         return homes(tenant).size();
     }
@@ -94,7 +97,7 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
         return new Meters.Row(List.of("tenant", tenant), List.of((double) count, oldestAgeMs / 1e3));
     }
 
-    /** Each tenant's oldest transaction comes before any tenant's second. */
+    /** Returns the rows of single transactions. Each tenant's oldest transaction comes before any tenant's second. */
     static Stream<Meters.Row> namedRows(List<TransactionSeries> tenants) {
         return IntStream.range(0, MAX_NAMED)
                 .boxed()

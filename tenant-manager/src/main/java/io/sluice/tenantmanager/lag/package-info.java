@@ -1,4 +1,7 @@
-/** How far Kafka's consumer groups are behind: their stored offsets, compared with the ends of their streams. */
+/**
+ * Computes the lag of Kafka consumer groups from their committed offsets and the ends of their streams, and exports it
+ * as metrics.
+ */
 @NullMarked
 package io.sluice.tenantmanager.lag;
 

@@ -8,7 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 
-/** The clients that are connected to any node. Safe for any thread. */
+/** Lists and closes the client connections of all nodes, through {@link NodeLists}. Safe for any thread. */
 public final class ConnectionList {
     private static final String FIND = "connections";
     private static final String CLOSE = "connections.close";
@@ -24,7 +24,7 @@ public final class ConnectionList {
         this.self = self;
     }
 
-    /** The clients of this node are there from now on. */
+    /** Starts responding to queries about this node's clients. */
     public void serve(NodeClients clients) {
         lists.serve(FIND, query -> clients.find(search(query)).map(this::rows));
         lists.serve(
@@ -35,7 +35,7 @@ public final class ConnectionList {
                                 : new JsonArray()));
     }
 
-    /** As answers show them: the newest of each node. */
+    /** Returns the newest matching connections of each node, as rows of the admin API. */
     public Future<NodeLists.Answer> find(NodeClients.Search search) {
         JsonObject query = new JsonObject()
                 .put("tenant", search.tenantId())
@@ -54,7 +54,7 @@ public final class ConnectionList {
                 query.getBoolean(OLD_SECRET, false));
     }
 
-    /** Completes with whether it was there. */
+    /** Closes the connection on whichever node has it. Completes with false if no node that responds has it. */
     public Future<Boolean> close(String id, long tenantId, String reason) {
         return lists.ask(
                         CLOSE,

@@ -13,18 +13,23 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** What happened on all nodes. Several nodes may notice the same: it is one event then. Safe for any thread. */
+/**
+ * Collects the recent events of all nodes, through {@link NodeLists}. If several nodes report the same event, it merges
+ * them into one. Safe for any thread.
+ */
 public final class EventList {
     private static final String NAME = "events";
 
-    /** Nodes notice the same at about the same time. */
+    /** Equal events that are less than this time apart are merged. */
     private static final long TOGETHER_MS = 60_000;
 
-    /** A node of format 3 fails its whole list for a kind that it does not know. So it is told a related one. */
+    /**
+     * The substitutes for kinds that nodes of format 3 lack. Such a node would fail its whole list for an unknown kind.
+     */
     private static final Map<Event.Kind, Event.Kind> IN_FORMAT_3 = Map.of(
             Event.Kind.CLIENT_REFUSED, Event.Kind.CLIENT_CLOSED, Event.Kind.NODE_UNHEALTHY, Event.Kind.NODE_CUT_OFF);
 
-    /** The same for nodes of formats 4 and 5. */
+    /** The substitutes for kinds that nodes of formats 4 and 5 lack. */
     private static final Map<Event.Kind, Event.Kind> IN_FORMAT_4 = Map.of(
             Event.Kind.CLIENT_TIMED_OUT,
             Event.Kind.CLIENT_REFUSED,
@@ -45,19 +50,20 @@ public final class EventList {
 
     private final NodeLists lists;
 
-    /** @param own what happens on this node */
+    /** @param own the events of this node */
     public EventList(NodeLists lists, Events own) {
         this.lists = lists;
         lists.serve(NAME, query -> Future.succeededFuture(find(own, query)));
     }
 
     /**
-     * Which events to find.
+     * The filter of a search for events.
      *
-     * @param tenant empty for those of the cluster and of all tenants
-     * @param kind as {@link Event.Kind#label}, or empty
-     * @param text that they contain, in lower case, or empty
-     * @param beforeMs only those that were seen last before this time
+     * @param tenant a tenant's name, or empty for the events of the cluster and of all tenants
+     * @param kind a {@link Event.Kind#label}, or empty for all kinds
+     * @param text lower-case text that the events must contain, or empty
+     * @param beforeMs selects the events that last occurred before this time
+     * @param most the maximum number of events from each node
      */
     public record Search(String tenant, String kind, String text, long beforeMs, int most) {
         private boolean matches(Event event) {
@@ -113,7 +119,7 @@ public final class EventList {
                 row.getLong("count"));
     }
 
-    /** The one that was seen last comes first. */
+    /** Returns the matching events of all nodes, the most recent first. */
     public Future<List<Event>> find(Search search) {
         return lists.ask(
                         NAME,
@@ -145,7 +151,10 @@ public final class EventList {
         return merged;
     }
 
-    /** Each node counts its own part of what a tenant does, but all of what concerns the cluster. */
+    /**
+     * Merges two reports of one event. Counts of a tenant's event are added, since each node counts its own part. For
+     * the cluster's events the maximum is taken, since each node counts all.
+     */
     private static Event together(Event one, Event other) {
         return new Event(
                 one.kind(),

@@ -38,7 +38,7 @@ public final class HeapList {
         this.directory = directory;
     }
 
-    /** Adds this node's part, and its series. */
+    /** Starts responding to queries about this node's heap account, and registers its metrics. */
     public void serve(Meters meters) {
         lists.serve(
                 LIST,
@@ -63,7 +63,7 @@ public final class HeapList {
         return new Meters.Row(List.of("largest_tenant", tenant, "use", use), List.of(value));
     }
 
-    /** About this node. */
+    /** Returns this node's warning, if its largest tenant is close to the heap limit. */
     public Optional<HeapWarning> warning() {
         return HeapWarning.of(account, id -> {
             TenantView tenant = directory.tenant(id);
@@ -71,7 +71,7 @@ public final class HeapList {
         });
     }
 
-    /** The account of each node, with the tenants that hold most there. */
+    /** Returns the heap account of each node, with the tenants that use the most there. */
     public Future<JsonObject> ofNodes() {
         return lists.ask(LIST, new JsonObject())
                 .map(answer -> JsonObject.of(
@@ -81,7 +81,7 @@ public final class HeapList {
                         "silent", new JsonArray(answer.silent())));
     }
 
-    /** What the tenant holds on the node where it holds most, of those that answer. */
+    /** Returns the tenant's heap on the node where it uses the most, among the nodes that respond. */
     public Future<JsonObject> ofTenant(long tenantId) {
         return lists.ask(LIST, JsonObject.of(TENANT_ID, tenantId))
                 .map(answer -> answer.rows().stream()
@@ -90,7 +90,10 @@ public final class HeapList {
                         .orElseThrow());
     }
 
-    /** The most that the tenant holds on one node, without its buffers: those of its exports are among them. */
+    /**
+     * Returns the tenant's maximum heap on any one node. Buffers are excluded, because those of its exports are among
+     * them.
+     */
     public Future<Long> maxHeldBytes(long tenantId) {
         return lists.ask(LIST, JsonObject.of(TENANT_ID, tenantId))
                 .map(answer -> answer.rows().stream()
@@ -100,7 +103,10 @@ public final class HeapList {
                         .orElseThrow());
     }
 
-    /** The least room for the tenant's backlog, of the nodes that answer and hold some of it, or else of all. */
+    /**
+     * Returns the smallest remaining capacity for the tenant's backlog, among the responding nodes that store some of
+     * it. If none does, all responding nodes count.
+     */
     public Future<Long> backlogRoomBytes(long tenantId) {
         return lists.ask(LIST, JsonObject.of(TENANT_ID, tenantId)).map(answer -> backlogRoomBytes(answer.rows()));
     }
@@ -168,7 +174,10 @@ public final class HeapList {
                 .sum();
     }
 
-    /** Sorts copies of the figures, which change meanwhile. A deleted tenant has no name, and is left out. */
+    /**
+     * Returns the tenants that use the most heap. It sorts copies of the numbers, which change concurrently. A deleted
+     * tenant has no name, and is left out.
+     */
     private List<TenantView> largest(int max) {
         return account.tenants().stream()
                 .map(id -> Map.entry(id, account.heldBytes(id)))

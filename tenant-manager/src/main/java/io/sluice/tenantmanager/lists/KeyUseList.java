@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which keys and rules of logins are in use on any node. Safe for any thread. */
+/**
+ * Finds out which API keys and login rules have connections or were recently used, on any node. It also saves this
+ * node's record of their use, so that it survives a restart. Safe for any thread.
+ */
 public final class KeyUseList {
     private static final Logger LOG = LoggerFactory.getLogger(KeyUseList.class);
     private static final String LIST = "key-use";
@@ -36,10 +39,14 @@ public final class KeyUseList {
     private final LongSupplier nowMs;
     private volatile @Nullable NodeClients clients;
 
-    /** From this time of the cluster on, this node's record has no gap. */
+    /** The cluster's time from which this node's record has no gap. */
     private volatile long recordedSinceMs;
 
-    /** @param idleMs since its last login, request or connection, or {@link UsePage#UNUSED} */
+    /**
+     * The use of one API key or login rule.
+     *
+     * @param idleMs the time since its last login, request or connection, or {@link UsePage#UNUSED}
+     */
     public record Used(long connections, long idleMs) {
         private Used plus(Used other) {
             return new Used(connections + other.connections, Math.min(idleMs, other.idleMs));
@@ -47,11 +54,11 @@ public final class KeyUseList {
     }
 
     /**
-     * What all nodes know.
+     * The merged responses of all nodes.
      *
-     * @param byKey without the unused ones
-     * @param recordedSinceMs earlier use may be missing
-     * @param silent the nodes that did not answer
+     * @param byKey the use by the name of the API key; unused keys are missing
+     * @param recordedSinceMs the time before which use may be missing
+     * @param silent the nodes that did not respond
      */
     public record Found(Map<String, Used> byKey, long recordedSinceMs, List<String> silent) {}
 
@@ -64,7 +71,7 @@ public final class KeyUseList {
         this.nowMs = nowMs;
     }
 
-    /** This node answers from now on. Call it after {@link #keepIn}. */
+    /** Starts responding to queries about this node. Call it after {@link #keepIn}. */
     public void serve(NodeClients connected) {
         clients = connected;
         lists.serve(LIST, query -> vertx.executeBlocking(() -> new JsonArray().add(row(query)), false));
@@ -115,7 +122,10 @@ public final class KeyUseList {
         }
     }
 
-    /** Continues the record of the previous run, and saves it until the result is closed. Blocks. */
+    /**
+     * Loads the record of the previous run, and then saves it periodically until the result is closed. This call
+     * blocks.
+     */
     public AutoCloseable keepIn(KeyUseStore store) {
         load(store);
         save(store);
@@ -146,7 +156,7 @@ public final class KeyUseList {
         }
     }
 
-    /** A key counts as used for as long as it has a connection. */
+    /** Records a use for each API key that has a connection, removes old entries, and saves the record if needed. */
     private void upkeep(KeyUseStore store) {
         forEachLogin(directory::noteUse);
         recent.forgetTenants(directory::wasPurged);

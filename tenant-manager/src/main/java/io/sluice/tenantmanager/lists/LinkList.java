@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The status of links, from the nodes that run them. Safe for any thread. */
+/** Collects the status of links from the nodes that run them, through {@link NodeLists}. Safe for any thread. */
 public record LinkList(NodeLists lists) {
     private static final String LIST = "links";
     private static final ObjectMapper MAPPER =
@@ -40,7 +40,7 @@ public record LinkList(NodeLists lists) {
                 : lists.ask(LIST, JsonObject.of("ids", new JsonArray(linkIds))).map(LinkList::newest);
     }
 
-    /** After a change of the leader, two nodes may run a link for a moment. */
+    /** Returns the newest status of each link. After a change of leader, two nodes may run a link for a moment. */
     private static Map<Long, LinkStatus> newest(NodeLists.Answer answer) {
         Map<Long, LinkStatus> found = new HashMap<>();
         for (JsonObject row : answer.rows()) {

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Asks all nodes for their part of a list, and puts the parts together. Safe for any thread. */
+/**
+ * Sends a query to all nodes over the event bus, and combines the rows that they return. Each named list, such as
+ * connections or events, has its own address on each node. Safe for any thread.
+ */
 public final class NodeLists implements AutoCloseable {
     private static final String ADDRESS = "lists.";
     private static final DeliveryOptions PATIENCE = new DeliveryOptions().setSendTimeout(2_000);
@@ -24,13 +27,17 @@ public final class NodeLists implements AutoCloseable {
     private final Map<String, Part> parts = new ConcurrentHashMap<>();
     private final List<MessageConsumer<JsonObject>> consumers = new ArrayList<>();
 
-    /** What one node has. */
+    /** Returns one node's rows of a list. */
     @FunctionalInterface
     public interface Part {
         Future<JsonArray> find(JsonObject query);
     }
 
-    /** @param silent nodes that did not answer: their rows are missing */
+    /**
+     * The combined rows of all nodes.
+     *
+     * @param silent the nodes that did not respond, and whose rows are missing
+     */
     public record Answer(List<JsonObject> rows, List<String> silent) {}
 
     public NodeLists(Vertx vertx, ClusterView cluster) {
@@ -38,7 +45,7 @@ public final class NodeLists implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** This node has a part of that list from now on. Called while the node starts. */
+    /** Registers the source of this node's rows for that list. It is called while the node starts. */
     public synchronized void serve(String list, Part part) {
         parts.put(list, part);
         consumers.add(vertx.eventBus().consumer(address(list, cluster.self()), message -> answer(part, message)));
@@ -52,7 +59,7 @@ public final class NodeLists implements AutoCloseable {
         return ADDRESS + list + "@" + node;
     }
 
-    /** The rows of all nodes, in no order. */
+    /** Returns the rows of all nodes, in no particular order. */
     public Future<Answer> ask(String list, JsonObject query) {
         Map<String, Future<JsonArray>> asked = new TreeMap<>();
         Part own = parts.get(list);

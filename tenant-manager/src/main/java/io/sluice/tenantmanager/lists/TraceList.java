@@ -6,7 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/** The recent events of messages on all nodes. Safe for any thread. */
+/** Collects the recent trace events of messages from all nodes, through {@link NodeLists}. Safe for any thread. */
 public final class TraceList {
     private static final String FIND = "traces";
 
@@ -29,7 +29,7 @@ public final class TraceList {
         });
     }
 
-    /** One row for each node, with the fields of {@link NodeTraces.Found}. */
+    /** Returns one row for each node, with the fields of {@link NodeTraces.Found}. */
     public Future<NodeLists.Answer> find(long tenantId, String group, String id, String key) {
         return lists.ask(FIND, JsonObject.of("tenant", tenantId, "group", group, "id", id, "key", key));
     }

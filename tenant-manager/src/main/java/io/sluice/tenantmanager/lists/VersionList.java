@@ -7,7 +7,9 @@ import io.vertx.core.json.JsonObject;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/** The format versions that the nodes know and allow. Safe for any thread. */
+/**
+ * Queries the format versions that the nodes can read and that they allow, and raises the latter. Safe for any thread.
+ */
 public final class VersionList {
     private static final String LIST = "versions";
     private static final String ALLOW = "allow";
@@ -18,7 +20,11 @@ public final class VersionList {
         this.lists = lists;
     }
 
-    /** Adds this node's row. @param allow completes once the cluster knows that this node allows that version */
+    /**
+     * Starts responding with this node's row.
+     *
+     * @param allow completes once the cluster has recorded that this node allows that version
+     */
     public void serve(String node, IntSupplier allowed, IntFunction<Future<?>> allow) {
         lists.serve(LIST, query -> {
             int wanted = Math.min(query.getInteger(ALLOW, 0), FormatVersion.NEWEST);
@@ -28,12 +34,14 @@ public final class VersionList {
         });
     }
 
-    /** Rows of {@code id}, {@code knows} and {@code allows}. A node of format 1 is among the silent ones. */
+    /**
+     * Returns rows with {@code id}, {@code knows} and {@code allows}. A node of format 1 is listed as not responding.
+     */
     public Future<NodeLists.Answer> ask() {
         return lists.ask(LIST, new JsonObject());
     }
 
-    /** Has every node allow that version. */
+    /** Requests that every node allows that version, and returns their rows afterwards. */
     public Future<NodeLists.Answer> allow(int version) {
         return lists.ask(LIST, JsonObject.of(ALLOW, version));
     }

@@ -1,4 +1,4 @@
-/** Lists of which each node of the cluster has a part. */
+/** Queries for state that is spread over the nodes, such as connections and events. Start with {@code NodeLists}. */
 @NullMarked
 package io.sluice.tenantmanager.lists;
 

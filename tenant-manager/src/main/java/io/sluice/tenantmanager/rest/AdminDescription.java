@@ -13,11 +13,11 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * The OpenAPI description of the admin interface. <em>Invariant:</em> no part is changed, so routers may share it.
+ * The parsed OpenAPI description of the admin API. <em>Invariant:</em> no part is modified, so routers may share it.
  *
  * @param text the whole file
- * @param json the description as the library takes it
- * @param contract checks requests
+ * @param json the description, adapted for the Vert.x OpenAPI library
+ * @param contract validates requests
  */
 public record AdminDescription(Buffer text, JsonObject json, OpenAPIContract contract) {
     private static final String FILE = "/io/sluice/tenantmanager/openapi.yaml";
@@ -30,7 +30,9 @@ public record AdminDescription(Buffer text, JsonObject json, OpenAPIContract con
         });
     }
 
-    /** Not through the file system of Vert.x, which would copy the whole package to a temporary folder. */
+    /**
+     * Reads the file as a resource. The file system of Vert.x would copy the whole package to a temporary directory.
+     */
     private static Buffer readText() throws IOException {
         try (InputStream file = AdminDescription.class.getResourceAsStream(FILE)) {
             return Buffer.buffer(Objects.requireNonNull(file, FILE).readAllBytes());
@@ -38,13 +40,14 @@ public record AdminDescription(Buffer text, JsonObject json, OpenAPIContract con
     }
 
     /**
-     * The library knows no problem details as a response, and checks no responses here. Security is left out, because
-     * {@code Access} has let the request pass already.
+     * Parses the description and adapts it for the OpenAPI library. The media type of problem details is replaced,
+     * because the library does not support it and validates no responses here. Security is removed, because
+     * {@code Access} authenticates each request earlier.
      */
     private static JsonObject parse(Buffer text) {
         String yaml = text.toString().replace("application/problem+json", "application/json");
         Object loaded = new Load(LoadSettings.builder().build()).loadFromString(yaml);
-        // By way of text, so that all keys are strings.
+        // The round trip through JSON text turns all keys into strings.
         JsonObject description = new JsonObject(JsonObject.of("all", loaded).toBuffer()).getJsonObject("all");
         description.remove("security");
         return RequestSchemas.close(description);

@@ -84,11 +84,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The routes of the admin interface: token, charge, body, check against the OpenAPI description, handler. */
+/**
+ * Builds the router of the admin API. Each request is authenticated and charged to its tenant. Then its body is read
+ * and validated against the OpenAPI description, its permission is checked, and its operation's handler runs.
+ */
 public final class AdminRoutes {
     private AdminRoutes() {}
 
-    /** What the interface shows and calls beside the control shard. */
+    /** The services that the handlers use, apart from the control shard. */
     public record Figures(
             AdmissionControl admission,
             Samples samples,
@@ -309,7 +312,10 @@ public final class AdminRoutes {
         return router;
     }
 
-    /** A form is refused like any body that is no JSON. Its decoder would take direct memory that nobody pays for. */
+    /**
+     * Marks a form as binary data, so that it is refused like any other body that is not JSON. The decoder of forms
+     * would allocate direct memory that is charged to no tenant.
+     */
     private static void leaveFormsUndecoded(RoutingContext ctx) {
         String type = ctx.request().getHeader("Content-Type");
         if (type != null && type.toLowerCase(Locale.ROOT).matches("(multipart/|application/x-www-form-).*")) {
@@ -348,7 +354,7 @@ public final class AdminRoutes {
         }
     }
 
-    /** For what only the data shards know. */
+    /** Adds the handlers that read or change state in the data shards. */
     private static void addShardState(
             Map<String, Consumer<Request>> handlers,
             ControlService control,

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the validator the parameters that handlers see. With the library's extractor, it decodes a query twice and
- * reads a string as JSON, so that it refuses {@code 50%} and {@code 19.99}.
+ * Gives the OpenAPI validator the same parameter values that the handlers get. With the library's own extractor, the
+ * validator decodes a query twice and reads a string as JSON, so it refuses {@code 50%} and {@code 19.99}.
  */
 record LiteralParameters(
         Map<String, RequestParameter> headers,

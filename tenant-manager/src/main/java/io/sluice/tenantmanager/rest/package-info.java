@@ -1,4 +1,4 @@
-/** The admin REST interface under /v1, with a package of handlers for each subject. Start with {@code AdminRoutes}. */
+/** The admin API under /v1, with a package of handlers for each subject. Start with {@code AdminRoutes}. */
 @NullMarked
 package io.sluice.tenantmanager.rest;
 

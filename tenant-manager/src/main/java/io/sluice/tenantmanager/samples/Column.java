@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A figure of a tenant that people see, by the name that it has in answers. Counts and bytes are a second.
+ * One statistic of a tenant in the admin API's overview and history. Counts of messages and traffic are per second.
  *
- * @param name of the field
+ * @param name the name of its JSON field
+ * @param value computes the statistic from a sample
  */
 public record Column(String name, ToDoubleFunction<TenantSample> value) {
-    /** All of them, in the order of the points in a history. */
+    /** All columns, in the order of the values in a point of a history. */
     public static final List<Column> ALL = List.of(
             of("published", Figure.PUBLISHED),
             of("confirmed", Figure.CONFIRMED),
@@ -24,7 +25,7 @@ public record Column(String name, ToDoubleFunction<TenantSample> value) {
             new Column("heldBack", TenantSample::heldBackShare),
             new Column("logWaitMs", TenantSample::logWaitMs));
 
-    /** Those that add up over tenants. */
+    /** The columns that can be summed over tenants. */
     public static final List<Column> SUMMED = ALL.subList(0, ALL.size() - 2);
 
     private static Column of(String name, Figure figure) {

@@ -12,15 +12,18 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Finds what matters most now: the first rule that applies, the worst first. */
+/**
+ * Finds the most important current problem of the cluster or of one tenant, as a {@link Finding}. It applies a list of
+ * rules to the nodes, shards and samples, and returns the first that matches.
+ */
 final class Diagnosis {
-    /** A shorter wait for the log is nothing that a person would notice. */
+    /** A shorter wait for the log is not reported. */
     private static final double NOTICED_WAIT_MS = 10;
 
-    /** Less of everybody together holds up nobody, so a wait has another cause. */
+    /** If all tenants together write fewer bytes than this, they delay nobody, so a wait has another cause. */
     private static final double MUCH_WRITTEN_PER_SECOND = 1e6;
 
-    /** How many times its usual wait a tenant waits when something is wrong. */
+    /** A tenant's wait is reported if it exceeds its usual wait by this factor. */
     private static final double UNUSUAL = 3;
 
     private static final double PERCENT = 100;
@@ -30,7 +33,7 @@ final class Diagnosis {
     private final List<TenantSample> tenants;
     private final ToDoubleFunction<String> usualLogWaitMs;
 
-    /** @param usualLogWaitMs of a tenant by name, over the last minutes */
+    /** @param usualLogWaitMs returns the usual wait of the tenant with that name, over the last minutes */
     Diagnosis(
             List<ClusterView.Node> nodes,
             List<ClusterView.Shard> shards,
@@ -60,7 +63,7 @@ final class Diagnosis {
                 .orElseGet(this::fine);
     }
 
-    /** For the only tenant that was given. */
+    /** Returns the finding for the single tenant that was given, without problems of nodes or of other tenants. */
     Finding findOwn() {
         String name = tenants.get(0).tenant();
         return quarantined()
@@ -146,7 +149,7 @@ final class Diagnosis {
         });
     }
 
-    /** A tenant that waits unusually long for the log, while it uses less than an equal share of it. */
+    /** Finds a tenant that waits unusually long for the log, although it writes less than an equal share. */
     private Optional<Finding> waits() {
         double written = tenants.stream()
                 .mapToDouble(tenant -> tenant.get(Figure.LOG_BYTES))

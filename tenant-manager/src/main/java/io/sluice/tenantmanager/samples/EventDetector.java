@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes events of what the samples and the reports of the nodes show: limits that are reached, nodes that are silent,
- * leaders that change. <i>Confined to:</i> one caller at a time.
+ * Records events for what the samples and the nodes' reports show: limits that are reached, nodes that are unhealthy or
+ * do not respond, and changes of leaders. <i>Confined to:</i> one caller at a time.
  */
 final class EventDetector {
     private static final Logger LOG = LoggerFactory.getLogger(EventDetector.class);
 
-    /** Looks after the start until all nodes must have been heard of. */
+    /** The number of checks after the start that skip nodes and shards, because not all nodes may have reported yet. */
     private static final int FIRST_LOOKS = 10;
 
     private final Events events;
@@ -30,13 +30,20 @@ final class EventDetector {
     private final Map<String, String> leaders = new HashMap<>();
     private int looks;
 
-    /** @param waitedForGrid by the names of tenant and limit */
+    /**
+     * @param waitedForGrid tests whether the throttling was caused by a slow Hazelcast, given the names of a tenant and
+     *     a limit
+     */
     EventDetector(Events events, BiPredicate<String, String> waitedForGrid) {
         this.waitedForGrid = waitedForGrid;
         this.events = events;
     }
 
-    /** Called once a second. @param tenants as this node sampled them */
+    /**
+     * Records the current events. It is called once a second.
+     *
+     * @param tenants this node's own samples
+     */
     void look(List<TenantSample> tenants, ClusterView cluster) {
         tenants.forEach(this::limits);
         if (++looks > FIRST_LOOKS) {
@@ -72,7 +79,7 @@ final class EventDetector {
             LOG.info("node {} answers again", node.id());
         }
         for (String ailment : node.ailments()) {
-            // The node logs it itself. A start has an event of its own.
+            // The node logs its health problems itself. A starting node has a separate event.
             if (!ailment.equals(ClusterView.Node.NOT_SERVING)) {
                 events.happened(
                         Kind.NODE_UNHEALTHY, node.id(), "Node " + node.id() + " is unhealthy: " + ailment + ".");

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is sampled of each tenant, by its series in {@code /metrics}. Nodes send each other values in this order, so new
- * figures come last.
+ * The metrics that are sampled for each tenant, with their series in {@code /metrics}. Nodes send each other the values
+ * in this order, so new constants must come last.
  */
 enum Figure {
     PUBLISHED(Kind.EVENTS, "sluice_published_total"),
@@ -46,13 +46,13 @@ enum Figure {
     private final @Nullable LimitName limit;
 
     enum Kind {
-        /** A counter; sampled as its rate a second. */
+        /** A counter, which is sampled as its rate per second. */
         EVENTS,
         /** A gauge. */
         LEVEL,
-        /** A counter of the time in ms in which a rate held the tenant back. */
+        /** A counter of the milliseconds for which a rate limit has throttled the tenant. */
         HELD_BACK_MS,
-        /** A counter of refusals since a quota was used up. */
+        /** A counter of the requests that were refused because a quota was used up. */
         REFUSALS
     }
 
@@ -72,17 +72,17 @@ enum Figure {
         return kind;
     }
 
-    /** Those of a kind, one for each limit. */
+    /** Returns the metrics of a kind, one for each limit. */
     static List<Figure> aboutLimits(Kind kind) {
         return Arrays.stream(values()).filter(figure -> figure.kind == kind).toList();
     }
 
-    /** As {@link io.sluice.metrics.ReadableMeters#read} names it. */
+    /** Returns the name of the series in {@link io.sluice.metrics.ReadableMeters#read}. */
     String series() {
         return series;
     }
 
-    /** The limit that it is about, or null. */
+    /** Returns the limit that the metric is about, or null. */
     @Nullable
     LimitName limit() {
         return limit;

@@ -1,15 +1,16 @@
 package io.sluice.tenantmanager.samples;
 
 /**
- * The most important thing that an operator should know now, with figures and without blame.
+ * The most important current problem of the cluster or of a tenant, as the console and the admin API show it. Its texts
+ * give numbers and assign no blame.
  *
- * @param kind stable name, for programs that offer a remedy
- * @param tenant name of the tenant that it concerns, or empty
- * @param cause another tenant that it comes from, or empty
- * @param limit name of the limit that it is about, or empty
+ * @param kind the stable name, for programs that offer a remedy
+ * @param tenant the name of the affected tenant, or empty
+ * @param cause the name of another tenant that causes the problem, or empty
+ * @param limit the name of the limit that is reached, or empty
  */
 public record Finding(Kind kind, String title, String detail, String tenant, String cause, String limit) {
-    /** From the worst to none. */
+    /** The kinds of problems, from the most severe to none. */
     public enum Kind {
         SHARD_WITHOUT_LEADER("shard-without-leader", Severity.BAD),
         NODE_SILENT("node-silent", Severity.BAD),
@@ -45,7 +46,6 @@ public record Finding(Kind kind, String title, String detail, String tenant, Str
         }
     }
 
-    /** How much it matters. */
     public enum Severity {
         BAD,
         WARNING,

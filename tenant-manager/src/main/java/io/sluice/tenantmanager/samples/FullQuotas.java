@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds a quota that is used up. Its tenant may cause no refusals for now, because its clients wait or have left. */
+/**
+ * Finds a quota that is used up. That needs its own check, because such a tenant may have no refused requests while its
+ * clients wait or are disconnected.
+ */
 public final class FullQuotas {
     /** Publishes are refused as soon as the next message does not fit, so the storage rarely equals its quota. */
     private static final double NEARLY_FULL = 0.95;
@@ -25,7 +28,7 @@ public final class FullQuotas {
             }
             return switch (limit) {
                 case STORAGE_BYTES -> used >= NEARLY_FULL * max;
-                // A tenant may have all the queues and groups of its plan for good, and no client notices that.
+                // A tenant may permanently have all the queues and groups of its plan, and no client notices that.
                 case QUEUES, GROUPS -> used > max;
                 default -> used >= max;
             };

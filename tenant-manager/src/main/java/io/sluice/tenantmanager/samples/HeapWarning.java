@@ -12,14 +12,19 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says that a node would refuse its largest tenant if all tenants held a quarter more heap.
+ * A warning that a node would refuse its largest tenant if all tenants used a quarter more heap.
  *
- * @param use what takes most heap: of that tenant, or of all tenants if it is their sum that lowers its limit
+ * @param use the largest use of heap: that of the tenant if it has more than half of the used heap, and otherwise that
+ *     of all tenants
  */
 public record HeapWarning(String tenant, HeapUse use, String detail) {
     private static final double GROWTH = 1.25;
 
-    /** @param names gives a tenant's name; null for deleted ones, and for what belongs to no tenant */
+    /**
+     * Returns the warning for this account, if any.
+     *
+     * @param names returns a tenant's name; null for deleted tenants, and for heap that belongs to no tenant
+     */
     public static Optional<HeapWarning> of(HeapAccount account, LongFunction<@Nullable String> names) {
         long soonBytes = (long) (GROWTH * account.usedBytes());
         long soonLimitBytes = account.shareBytes(soonBytes);

@@ -6,13 +6,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 
-/** The newest {@link HeapWarning} of each node. It travels with the node's sample. Safe for any thread. */
+/**
+ * Stores the newest {@link HeapWarning} of each node. A node sends its warning with its sample. Safe for any thread.
+ */
 final class HeapWarnings {
     private static final String FIELD = "heapWarning";
 
     private final Map<String, Finding> byNode = new ConcurrentSkipListMap<>();
 
-    /** Nodes of earlier releases ignore the field. */
+    /** Adds the warning to a sample's message. Nodes of earlier releases ignore the field. */
     static JsonObject addTo(JsonObject sample, Optional<HeapWarning> warning) {
         warning.ifPresent(own -> sample.put(FIELD, JsonObject.of("tenant", own.tenant(), "detail", own.detail())));
         return sample;

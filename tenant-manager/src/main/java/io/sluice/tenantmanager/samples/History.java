@@ -10,10 +10,10 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * Averages of tenants' figures over steps of equal length, in a fixed amount of memory.
+ * Stores the averages of tenants' statistics over steps of equal length, in a fixed amount of memory.
  *
- * <p>Invariants: at most {@code maxTenants} tenants have a history. Another tenant replaces the quietest one if that
- * is inactive, or was less than half as busy lately. Safe for any thread.
+ * <p>Invariants: at most {@code maxTenants} tenants have a history. Another tenant replaces the quietest one if that is
+ * inactive, or was less than half as busy lately. Safe for any thread.
  */
 final class History {
     private static final int COLUMNS = Column.ALL.size();
@@ -26,7 +26,7 @@ final class History {
     private final Map<String, Past> tenants = new HashMap<>();
     private long tick;
 
-    /** The values of step {@code n} stand at {@code (n % steps) * COLUMNS}. */
+    /** One tenant's ring buffer. The values of step {@code n} begin at {@code (n % steps) * COLUMNS}. */
     private static final class Past {
         private final float[] values;
         private long activeAtTick;
@@ -37,14 +37,14 @@ final class History {
         }
     }
 
-    /** @param steps that are kept, the one that is under way included */
+    /** @param steps the number of stored steps, including the current one */
     History(int stepSeconds, int steps, int maxTenants) {
         this.stepSeconds = stepSeconds;
         this.steps = steps;
         this.maxTenants = maxTenants;
     }
 
-    /** Called once a second. */
+    /** Adds the samples to the current step. It is called once a second. */
     synchronized void add(List<TenantSample> samples) {
         int at = (int) (tick / stepSeconds % steps) * COLUMNS;
         if (tick % stepSeconds == 0) {
@@ -64,7 +64,7 @@ final class History {
         }
     }
 
-    /** Gives a history to those without one, the busiest first. */
+    /** Creates a history for the tenants that have none, the busiest first. */
     private void admit(List<TenantSample> samples) {
         List<TenantSample> without = samples.stream()
                 .filter(sample -> !tenants.containsKey(sample.tenant()))
@@ -87,7 +87,10 @@ final class History {
         }
     }
 
-    /** Below 0 for an inactive tenant: the longer, the lower. */
+    /**
+     * Returns the tenant's rank for eviction, where the lowest goes first. An inactive tenant's rank is negative, and
+     * falls with time.
+     */
     private double rank(Past past) {
         return past.activeAtTick < tick - 1 ? (double) (past.activeAtTick - tick) : past.peakLoad;
     }
@@ -100,7 +103,10 @@ final class History {
         tenants.remove(tenant);
     }
 
-    /** Whole steps, the oldest first, each with a value for every {@link Column}; empty where there is none. */
+    /**
+     * Returns the completed steps, oldest first, each with a value for every {@link Column}. The list is empty if the
+     * tenant has no history.
+     */
     synchronized List<float[]> points(String tenant) {
         Past past = tenants.get(tenant);
         long open = tick / stepSeconds;
@@ -112,7 +118,7 @@ final class History {
         return points;
     }
 
-    /** Seconds since the last whole step ended. */
+    /** Returns the seconds since the last completed step ended. */
     synchronized int openSeconds() {
         return (int) (tick % stepSeconds);
     }

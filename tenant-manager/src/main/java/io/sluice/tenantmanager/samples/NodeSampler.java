@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Makes samples from what this node counts. <i>Confined to:</i> one caller at a time. */
+/**
+ * Creates a {@link TenantSample} for each active tenant from this node's meters. <i>Confined to:</i> one caller at a
+ * time.
+ */
 final class NodeSampler {
     private static final double NS_PER_SECOND = 1e9;
 
@@ -24,7 +27,7 @@ final class NodeSampler {
         this.beforeNs = clockNs.getAsLong();
     }
 
-    /** Active tenants, with rates over the time since the last call. */
+    /** Returns the samples of the active tenants, with rates over the time since the last call. */
     List<TenantSample> sample() {
         long nowNs = clockNs.getAsLong();
         double seconds = Math.max(1, nowNs - beforeNs) / NS_PER_SECOND;
@@ -51,7 +54,7 @@ final class NodeSampler {
         return values;
     }
 
-    /** A tenant that was not there before began to count at 0. */
+    /** Converts counters to rates. The counters of a tenant without earlier values have started at 0. */
     private static double[] rates(long @Nullable [] before, long[] now, double seconds) {
         double[] rates = new double[Figure.COUNT];
         for (Figure figure : Figure.values()) {

@@ -17,12 +17,15 @@ import java.util.stream.IntStream;
  * of the busiest tenants. Safe for any thread.
  */
 final class Peaks {
-    /** Each takes about 500 bytes. The use of a further tenant is unknown. */
+    /**
+     * The maximum number of recorded tenants, each of which takes about 500 bytes. The use of a further tenant is
+     * unknown.
+     */
     private static final int MAX_TENANTS = 10_000;
 
     private static final int STEP_SECONDS = 900;
 
-    /** One hour, and the step that is under way. */
+    /** Four steps for one hour, and the current step. */
     private static final int STEPS = 5;
 
     private static final int SUSTAINED_SECONDS = 10;
@@ -60,7 +63,7 @@ final class Peaks {
         begunNs = OptionalLong.of(nowNs);
     }
 
-    /** Called once a second. */
+    /** Adds the samples to the current step. It is called once a second. */
     synchronized void add(List<TenantSample> samples) {
         int at = (int) (tick / STEP_SECONDS % STEPS) * COLUMNS;
         if (tick % STEP_SECONDS == 0) {

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The last sample of each node, added up. A node that is silent no longer counts. Safe for any thread. */
+/**
+ * Stores the last samples of each node, and sums them for each tenant. A node that has stopped sending no longer
+ * counts. Safe for any thread.
+ */
 final class SampleBoard {
-    /** Three samples missed. */
+    /** A node's samples expire after three missed ones. */
     private static final long SILENT_NS = 3_500_000_000L;
 
     private final Map<String, Heard> nodes = new HashMap<>();
@@ -19,7 +22,7 @@ final class SampleBoard {
         nodes.put(node, new Heard(nowNs, tenants));
     }
 
-    /** Active tenants by name. */
+    /** Returns the sums of the active tenants, sorted by name. */
     synchronized List<TenantSample> tenants(long nowNs) {
         nodes.values().removeIf(node -> nowNs - node.atNs() > SILENT_NS);
         Map<String, double[]> sums = new TreeMap<>();
@@ -33,7 +36,10 @@ final class SampleBoard {
         return tenants;
     }
 
-    /** Where several nodes hold a tenant back at once, the largest share counts. */
+    /**
+     * Adds one node's sample to a sum. For the time of throttling it takes the maximum, since several nodes may
+     * throttle a tenant at once.
+     */
     private static void add(double[] sum, TenantSample tenant) {
         for (Figure figure : Figure.values()) {
             int i = figure.ordinal();

@@ -5,7 +5,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What nodes send each other: {@code {"node":"n1","tenants":{"acme":[512.3, …]}}}. */
+/** Encodes and decodes the samples that nodes send each other: {@code {"node":"n1","tenants":{"acme":[512.3, …]}}}. */
 final class SampleWire {
     private static final String NODE = "node";
     private static final String TENANTS = "tenants";
@@ -29,7 +29,7 @@ final class SampleWire {
         return message.getString(NODE);
     }
 
-    /** Reads what a node of any release sent: missing figures are 0, unknown ones are left out. */
+    /** Reads the samples from a node of any release. Missing values are 0, and unknown ones are ignored. */
     static List<TenantSample> samples(JsonObject message) {
         List<TenantSample> samples = new ArrayList<>();
         JsonObject tenants = message.getJsonObject(TENANTS);

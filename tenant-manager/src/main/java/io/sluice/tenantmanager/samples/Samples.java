@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What the tenants of the whole cluster do now and did lately. Each node samples its own and tells the others once a
- * second, so every node answers from memory.
+ * Provides the current and recent traffic of all tenants in the cluster. Once a second, each node samples its own
+ * meters and sends the result to the others, so every node can respond from memory.
  *
  * <p>A lost sample is missing for a second. A restart loses the history. Safe for any thread.
  */
@@ -30,7 +30,7 @@ public final class Samples implements AutoCloseable {
     private static final int DAY_STEP_SECONDS = 600;
     private static final int DAY_STEPS = 145;
 
-    /** Each takes 13 kB. */
+    /** The maximum number of tenants with a history. Each takes 13 kB. */
     private static final int HISTORY_TENANTS = 500;
 
     private static final int LOG_WAIT =
@@ -70,7 +70,10 @@ public final class Samples implements AutoCloseable {
         this.timer = vertx.setPeriodic(EVERY_MS, tick -> next());
     }
 
-    /** Reading thousands of tenants is not for an event loop. One that takes longer than a second is not doubled. */
+    /**
+     * Takes a sample on a worker thread, since reading thousands of tenants would block an event loop. It does nothing
+     * while the previous sample is still being taken.
+     */
     private void next() {
         if (sampling.compareAndSet(false, true)) {
             vertx.executeBlocking(this::sample, false).onComplete(done -> sampling.set(false));
@@ -104,20 +107,24 @@ public final class Samples implements AutoCloseable {
         heapWarnings.take(SampleWire.node(sample), sample);
     }
 
-    /** The last sample of all nodes. @param number grows with each */
+    /**
+     * The last samples, summed over all nodes.
+     *
+     * @param number increases with each sample
+     */
     public record Newest(long number, List<TenantSample> tenants) {}
 
-    /** @param taker gets each sample of all nodes, on a worker thread */
+    /** @param taker receives the summed samples once a second, on a worker thread */
     public void onSample(Consumer<List<TenantSample>> taker) {
         listener = taker;
     }
 
-    /** Active tenants by name. */
+    /** Returns the last samples of the active tenants, sorted by name. */
     public Newest newest() {
         return newest;
     }
 
-    /** One tenant; all figures are 0 while it is quiet. */
+    /** Returns one tenant's last sample. All its values are 0 while the tenant is inactive. */
     public TenantSample tenant(String name) {
         List<TenantSample> tenants = newest.tenants();
         TenantSample quiet = new TenantSample(name, new double[Figure.COUNT]);
@@ -135,12 +142,12 @@ public final class Samples implements AutoCloseable {
         peaks.begin(System.nanoTime());
     }
 
-    /** What matters most to one tenant, without data of others. */
+    /** Returns one tenant's most important problem, without data of other tenants. */
     public Finding finding(TenantSample tenant) {
         return new Diagnosis(cluster.nodes(), List.of(), List.of(tenant), this::usualLogWaitMs).findOwn();
     }
 
-    /** What matters most now. */
+    /** Returns the cluster's most important problem. */
     public Finding finding(List<TenantSample> tenants) {
         List<ClusterView.Node> nodes = cluster.nodes();
         return heapWarnings.orWorse(
@@ -156,7 +163,7 @@ public final class Samples implements AutoCloseable {
         return waits.length == 0 ? 0 : waits[waits.length / 2];
     }
 
-    /** The last ten minutes in steps of 5 s, or the last day in steps of 10 minutes. */
+    /** Returns a tenant's last ten minutes in steps of 5 s, or its last day in steps of 10 minutes. */
     public Past past(String tenant, boolean wholeDay) {
         History history = wholeDay ? day : recent;
         long stepMs = TimeUnit.SECONDS.toMillis(history.stepSeconds());
@@ -171,19 +178,19 @@ public final class Samples implements AutoCloseable {
     /**
      * A tenant's history.
      *
-     * @param fromMs when the first point begins
-     * @param sinceMs from when there are any figures: this node's start
-     * @param points each with a value for every {@link Column}
+     * @param fromMs the time at which the first point begins
+     * @param sinceMs the time of this node's start, before which there are no values
+     * @param points the points, each with a value for every {@link Column}
      */
     public record Past(long fromMs, long stepMs, long sinceMs, List<float[]> points) {
-        /** The values of one column. */
+        /** Returns the values of one column. */
         public double[] column(Column column) {
             int index = Column.ALL.indexOf(column);
             return points.stream().mapToDouble(point -> point[index]).toArray();
         }
     }
 
-    /** The tenant was deleted: a later one of its name must not see what it did. */
+    /** Removes a deleted tenant's history, so that a later tenant of the same name cannot see it. */
     public void forget(String tenant) {
         recent.forget(tenant);
         day.forget(tenant);

@@ -9,12 +9,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One tenant's figures at one moment, counters as rates a second. The array is never changed once it is here.
+ * One tenant's metrics at one moment, with counters as rates per second. The array is never modified after
+ * construction.
  *
- * @param values by {@link Figure#ordinal()}
+ * @param values the values, indexed by {@link Figure#ordinal()}
  */
 public record TenantSample(String tenant, double[] values) {
-    /** Part of the time; short pauses of a tenant at its rate are how a rate works. */
+    /**
+     * The share of the time above which throttling is reported. Short pauses are normal for a tenant at its rate limit.
+     */
     static final double NOTABLE_SHARE = 0.05;
 
     private static final double MS_PER_SECOND = 1_000;
@@ -25,7 +28,7 @@ public record TenantSample(String tenant, double[] values) {
         return values[figure.ordinal()];
     }
 
-    /** Its gauges, by their names in {@code /metrics}. */
+    /** Returns the tenant's gauges, by their names in {@code /metrics}. */
     public Map<String, Double> levels() {
         return Stream.of(Figure.values())
                 .filter(figure -> figure.kind() == Figure.Kind.LEVEL)
@@ -36,19 +39,25 @@ public record TenantSample(String tenant, double[] values) {
         return Math.round(get(Figure.CONNECTIONS));
     }
 
-    /** Messages that wait in its queues, those with a delay included, and not what streams only retain. */
+    /**
+     * Returns the number of messages that wait in the tenant's queues. It includes delayed messages, but not those that
+     * streams only retain.
+     */
     public double waiting() {
         return get(Figure.BACKLOG) + get(Figure.DELAYED);
     }
 
-    /** Part of the time, up to 1, in which each rate held the tenant back. Limits that did not are missing. */
+    /**
+     * Returns the share of the time, up to 1, for which each rate limit throttled the tenant. Limits that did not
+     * throttle are missing.
+     */
     public Map<LimitName, Double> heldBack() {
         Map<LimitName, Double> shares = above0(HELD_BACK);
         shares.replaceAll((limit, ms) -> Math.min(1, ms / MS_PER_SECOND));
         return shares;
     }
 
-    /** Part of the time in which the rate that did so most held the tenant back. */
+    /** Returns the largest share of the time for which one rate limit throttled the tenant. */
     public double heldBackShare() {
         double max = 0;
         for (Figure figure : HELD_BACK) {
@@ -57,12 +66,12 @@ public record TenantSample(String tenant, double[] values) {
         return Math.min(1, max / MS_PER_SECOND);
     }
 
-    /** Refusals a second, by the quota that was used up. */
+    /** Returns the refusals per second, by the quota that was used up. */
     public Map<LimitName, Double> refused() {
         return above0(REFUSED);
     }
 
-    /** All refusals a second. */
+    /** Returns the refusals per second for all quotas. */
     public double refusedPerSecond() {
         double sum = 0;
         for (Figure figure : REFUSED) {
@@ -81,7 +90,7 @@ public record TenantSample(String tenant, double[] values) {
         return found;
     }
 
-    /** How many more messages a second are confirmed than acked. */
+    /** Returns how many more messages per second are confirmed than acked. */
     public double surplusPerSecond() {
         return get(Figure.CONFIRMED) - get(Figure.ACKED);
     }
@@ -90,18 +99,18 @@ public record TenantSample(String tenant, double[] values) {
         return get(Figure.BYTES_IN) + get(Figure.BYTES_OUT);
     }
 
-    /** What it writes to the logs of all shards. */
+    /** Returns the bytes per second that the tenant writes to the logs of all shards. */
     public double logBytesPerSecond() {
         return get(Figure.LOG_BYTES);
     }
 
-    /** Mean time that a command waited for its turn in the log. */
+    /** Returns the mean time for which a command waited in the fair queue of the log. */
     public double logWaitMs() {
         double commands = get(Figure.LOG_COMMANDS);
         return commands == 0 ? 0 : get(Figure.LOG_WAIT_MS) / commands;
     }
 
-    /** Whether a figure is above 0. */
+    /** Returns whether any value is above 0. */
     boolean isActive() {
         for (double value : values) {
             if (value > 0) {

@@ -1,4 +1,7 @@
-/** Figures of tenants and of the cluster, sampled each second for people who watch. */
+/**
+ * Samples the metrics of all tenants once a second, for the console, the admin API and the checks of safe changes.
+ * Start with {@code Samples}.
+ */
 @NullMarked
 package io.sluice.tenantmanager.samples;
 

@@ -17,7 +17,11 @@ final class ControlLag {
 
     private record Heard(long index, long atNs) {}
 
-    /** @param heardIndex the highest index that a node is known to have applied */
+    /**
+     * Records the cluster's progress, and returns whether this node is too far behind.
+     *
+     * @param heardIndex the highest index that any node is known to have applied
+     */
     boolean isOverdue(long ownIndex, long heardIndex, long nowNs) {
         recent.add(new Heard(heardIndex, nowNs));
         while (nowNs - recent.element().atNs >= TimeUnit.SECONDS.toNanos(MAX_S)) {

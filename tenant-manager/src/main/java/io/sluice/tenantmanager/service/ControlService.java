@@ -112,16 +112,16 @@ public final class ControlService implements AutoCloseable {
         shard.listen(listener());
     }
 
-    /** As a group of one node. */
+    /** Opens the control log with this node as its only member. */
     public static ControlService open(TenantManagerEnvironment parts) throws IOException {
         return open(parts, "", null);
     }
 
     /**
-     * Opens the control log and recovers what it holds. Blocks: not for event loops.
+     * Opens the control log and recovers its state. This blocks, so do not call it on an event loop.
      *
-     * @param node id of this node
-     * @param members of the control shard when the cluster is formed, or null for this node alone
+     * @param node the id of this node
+     * @param members the members of the control shard when the cluster is formed, or null for this node alone
      */
     public static ControlService open(TenantManagerEnvironment parts, String node, @Nullable LogMembers members)
             throws IOException {
@@ -172,16 +172,16 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * From now on, this node takes no new clients while it has heard of no leader for five seconds.
+     * Starts the {@link LeaderWatch}, which makes this node refuse new clients after five seconds without a leader.
      *
-     * @param leaderHeard whether there is a leader now; asked twice a second
-     * @param heardIndex the highest control index that a node has applied; see {@link ControlLag}
+     * @param leaderHeard returns whether there is a leader now; it is polled twice a second
+     * @param heardIndex returns the highest control index that any node has applied; see {@link ControlLag}
      */
     public void watchLeader(BooleanSupplier leaderHeard, LongSupplier heardIndex) {
         leaderWatch.start(leaderHeard, () -> log.status().appliedIndex(), heardIndex);
     }
 
-    /** The least age of the directory while it is stale or outdated; else 0. */
+    /** Returns the minimum age of the tenant directory while it is stale or outdated, and otherwise 0. */
     public long staleMs() {
         return leaderWatch.staleMs();
     }
@@ -222,33 +222,37 @@ public final class ControlService implements AutoCloseable {
         return secrets;
     }
 
-    /** What the command would do now; changes nothing. */
+    /** Returns the result that the command would have now, and changes nothing. */
     public ControlResult preview(ControlCommand command) {
         return preview(command, "");
     }
 
-    /** The same for that author. */
+    /** Previews the command as a request of {@code who}. */
     public ControlResult preview(ControlCommand command, String who) {
         return preview(command, who, Set.of());
     }
 
-    /** The same, if the offers and links in {@code unshared} were removed. */
+    /** Previews the command as if the offers and links in {@code unshared} were removed. */
     public ControlResult preview(ControlCommand command, String who, Set<String> unshared) {
         ControlResult.Refused full = heap.growth(command).refused();
         return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards), who, unshared);
     }
 
-    /** {@link #propose} for what the nodes decide by themselves. A request passes {@code ChangeRequests} instead. */
+    /**
+     * Proposes a command that the nodes issue by themselves. A user's request goes through {@code ChangeRequests}
+     * instead.
+     */
     public Future<ControlResult> proposeOwn(ControlCommand command) {
         return propose(command, AuditRecord.NODES, "");
     }
 
     /**
-     * Puts the command through the log. Fails with {@link io.sluice.log.api.NotLeaderException} when nothing was done,
-     * or with {@link LogUnavailableException} when that is not known; every command may be sent again.
+     * Appends the command to the control log, and returns its result. Fails with
+     * {@link io.sluice.log.api.NotLeaderException} if nothing was logged, or with {@link LogUnavailableException} if
+     * that is not known. Every command may be retried.
      *
-     * @param who name of the token
-     * @param from remote address
+     * @param who the requester's name in the audit log
+     * @param from the requester's remote address
      */
     public Future<ControlResult> propose(ControlCommand command, String who, String from) {
         ControlResult.Refused newer = machine.refuseNewer(command);
@@ -283,7 +287,7 @@ public final class ControlService implements AutoCloseable {
                 outcomes.fail(id, sent.cause());
             }
         });
-        // The outcome is what this replica applies, so who reads here afterwards sees the change.
+        // The future completes when this replica has applied the entry, so a later read on this node sees the change.
         return Future.fromCompletionStage(outcome, vertx.getOrCreateContext())
                 .timeout(PROPOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .onFailure(failure -> outcomes.fail(id, failure));
@@ -295,10 +299,11 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * Puts a starting node's entry through the log, however long that takes. Fails only when this service closes.
+     * Appends a starting node's entry to the control log, and retries without a time limit. Fails only when this
+     * service closes.
      *
-     * @param patienceMs after which the command is logged again
-     * @param waiting told the reason each time
+     * @param patienceMs the time after which the command is appended again
+     * @param waiting receives the reason for the delay before each retry
      */
     public Future<ControlResult> proposeNodeEntry(
             NodeCommand.EnterNode command, long patienceMs, Consumer<String> waiting) {
@@ -311,7 +316,8 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * What machine time is now: it must go on where clocks were ahead once, or keys that have an end would outlive it.
+     * Returns the control shard's current machine time. It keeps advancing even if a clock was once ahead, because API
+     * keys would otherwise outlive their expiry.
      */
     public long nowMs() {
         clock.applied(state.timeMs());
@@ -325,9 +331,12 @@ public final class ControlService implements AutoCloseable {
                 "the request does not fit into one log entry (" + cause.getMessage() + "): send it in several parts");
     }
 
-    /** Waits up to a second for the other nodes to know what is known here. Completes with those that may not. */
+    /**
+     * Waits up to a second until the other nodes have applied the entries that this node has applied. Completes with
+     * the nodes that have not confirmed that.
+     */
     public Future<List<String>> awaitOtherNodes() {
-        // Outcomes are told while their entry is being applied, and the log counts it as applied only afterwards.
+        // Results are delivered while their entry is being applied, and the log counts it as applied only afterwards.
         long index = state.lastIndex();
         List<String> others = state.cluster().members().stream()
                 .map(ClusterMap.Member::id)
@@ -336,7 +345,9 @@ public final class ControlService implements AutoCloseable {
         return proposals.spread(index, others);
     }
 
-    /** Completes with true once no data shard has to confirm any of the tasks any more, with false after that time. */
+    /**
+     * Completes with true once none of the tasks awaits a data shard's confirmation, or with false after the timeout.
+     */
     public Future<Boolean> awaitTasks(List<Long> tasks, long timeoutMs) {
         CompletableFuture<Void> waiter = waiters.await(tasks);
         return Future.fromCompletionStage(waiter, vertx.getOrCreateContext())

@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * <p><i>Confined to:</i> the control shard's apply thread.
  */
 public final class ControlShard implements LogStateMachine {
-    /** What the node does when the control shard moves on; called on the apply thread, must be quick. */
+    /** Receives the control shard's events. It is called on the apply thread, and must return quickly. */
     interface Listener {
         void applied(String requestId, ControlMachine.Applied applied);
 
@@ -54,7 +54,7 @@ public final class ControlShard implements LogStateMachine {
         this.directory = directory;
     }
 
-    /** Tells the listener at once if this replica leads already. Any thread. */
+    /** Adds a listener, and notifies it at once if this replica is already the leader. Safe for any thread. */
     synchronized void listen(Listener listener) {
         listeners.add(listener);
         if (leads) {

@@ -34,7 +34,7 @@ final class LeaderWatch implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Asks twice a second whether there is a leader, and how far this node and the foremost one are. */
+    /** Checks twice a second whether there is a leader, and whether this node lags behind the most advanced one. */
     void start(BooleanSupplier leaderHeard, LongSupplier ownIndex, LongSupplier heardIndex) {
         lastHeardNs = System.nanoTime();
         timer = vertx.setPeriodic(EVERY_MS, tick -> {
@@ -73,7 +73,7 @@ final class LeaderWatch implements AutoCloseable {
         }
     }
 
-    /** The least age of the directory while it is stale or outdated; else 0. */
+    /** Returns the minimum age of the directory while it is stale or outdated, and otherwise 0. */
     long staleMs() {
         long silentMs = directory.isStale() ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastHeardNs) : 0;
         return directory.isOutdated() ? Math.max(silentMs, TimeUnit.SECONDS.toMillis(ControlLag.MAX_S)) : silentMs;

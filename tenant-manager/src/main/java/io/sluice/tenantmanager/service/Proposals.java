@@ -40,7 +40,7 @@ final class Proposals implements AutoCloseable {
     private final ReplicatedLog log;
     private final List<MessageConsumer<?>> consumers;
 
-    /** @param node id of this node; empty where there is no other */
+    /** @param node the id of this node; empty if there is no other node */
     Proposals(Vertx vertx, String node, ReplicatedLog log) {
         this.vertx = vertx;
         this.node = node;
@@ -52,16 +52,16 @@ final class Proposals implements AutoCloseable {
                         vertx.eventBus().<Long>consumer(barrierAddress(node), this::awaited));
     }
 
-    /** Where a node says when it has applied the control log up to an index. */
+    /** Returns the address at which a node replies once it has applied the control log up to a given index. */
     private static String barrierAddress(String node) {
         return "control-applied@" + node;
     }
 
     /**
-     * Completes when these nodes have applied the entry at that index, those that do not say so within a second
-     * excepted: a client that connects to another node straight after a change finds it.
+     * Waits up to a second until these nodes have applied the entry at the index. A client that connects to another
+     * node right after a change then finds the change there.
      *
-     * @return the nodes that did not say so
+     * @return the nodes that did not confirm in time
      */
     Future<List<String>> spread(long index, List<String> nodes) {
         DeliveryOptions brief = new DeliveryOptions().setSendTimeout(SPREAD_MS);
@@ -135,8 +135,8 @@ final class Proposals implements AutoCloseable {
     }
 
     /**
-     * A request to a node that is gone would wait for its timeout. A message fails at once, and then nothing was
-     * logged.
+     * Checks that the node is reachable by sending it an empty message. That fails at once if the node is down, so it
+     * is certain that nothing was logged. A request would wait for its timeout.
      */
     private Future<Void> reach(String other) {
         return vertx.eventBus()

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The requests that wait until the data shards have confirmed certain tasks of the control shard. Safe for any thread.
+ * Tracks the requests that wait until the data shards have confirmed tasks of the control shard. Safe for any thread.
  */
 final class TaskWaiters {
     private final ControlState state;
@@ -33,12 +33,15 @@ final class TaskWaiters {
         return waiter.settled();
     }
 
-    /** No request waits for that one any more. */
+    /** Removes a waiter whose request no longer waits. */
     void giveUp(CompletableFuture<Void> settled) {
         waiting.values().removeIf(waiter -> waiter.settled() == settled);
     }
 
-    /** Called on the apply thread after each entry or snapshot, when the directory has its changes too. */
+    /**
+     * Completes the waiters whose tasks are closed. It is called on the apply thread after each entry or snapshot, once
+     * the directory is updated.
+     */
     void applied() {
         waiting.forEach(this::check);
     }

@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests pass that show the token of an operator or a person ({@code Bearer}), or a tenant's name and key
- * ({@code Basic}). Comparing takes as long for a wrong secret as for the right one.
+ * Authenticates each request of the admin API, and stores its {@link Caller} in the routing context. A request has the
+ * token of an operator or a person ({@code Bearer}), or a tenant's name and API key ({@code Basic}). The comparison
+ * takes as long for a wrong secret as for the right one.
  */
 public final class Access implements Handler<RoutingContext> {
     private static final String BEARER = "bearer ";
@@ -38,12 +39,12 @@ public final class Access implements Handler<RoutingContext> {
         this.bearers = new BearerTokens(control.state(), control.directory(), control::nowMs);
     }
 
-    /** Whether the value of an {@code Authorization} header is right. */
+    /** Returns whether the {@code Authorization} header has a valid credential. */
     public boolean admits(@Nullable String header) {
         return find(header, "").caller() != null;
     }
 
-    /** Whether it is that of an operator, in any role. */
+    /** Returns whether the {@code Authorization} header has the credential of an operator, in any role. */
     public boolean admitsOperator(@Nullable String header) {
         Caller caller = isBasic(header) ? null : find(header, "").caller();
         return caller != null && caller.isOperator();
@@ -68,14 +69,21 @@ public final class Access implements Handler<RoutingContext> {
         }
     }
 
-    /** An export, or a body that arrives slowly, would otherwise go on after its token was removed. */
+    /**
+     * Aborts the request's connection if its admin token is removed. An export or a slow upload would otherwise
+     * continue without a valid token.
+     */
     private void endWithToken(RoutingContext ctx, String token) {
         HttpConnection connection = ctx.request().connection();
         Runnable release = adminTokens.hold(token, () -> VertxSockets.abort(VertxSockets.channel(connection)));
         ctx.addEndHandler(ended -> release.run());
     }
 
-    /** Who it is, or what is wrong. @param adminToken the one that the caller showed, if any */
+    /**
+     * The result of an authentication: either the caller or the error.
+     *
+     * @param adminToken the admin token that the caller sent, if any
+     */
     private record Found(
             @Nullable Caller caller,
             @Nullable Problem problem,
@@ -93,7 +101,7 @@ public final class Access implements Handler<RoutingContext> {
         if (header != null && isBasic(header)) {
             return tenant(header.substring(BASIC.length()).strip());
         }
-        // Of an empty token not even the blank before it comes.
+        // If the token is empty, the header also lacks the space after "Bearer".
         String value = header == null ? "" : header + " ";
         boolean bearer = value.regionMatches(true, 0, BEARER, 0, BEARER.length());
         String given = bearer ? value.substring(BEARER.length()).strip() : "";

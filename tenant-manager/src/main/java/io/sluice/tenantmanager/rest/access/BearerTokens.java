@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whose bearer token a request shows, other than the admin token. Safe for any thread. */
+/** Identifies the caller of a bearer token other than the admin token. Safe for any thread. */
 final class BearerTokens {
     private final ControlState state;
     private final TenantDirectory directory;
@@ -28,10 +28,10 @@ final class BearerTokens {
         this.nowMs = nowMs;
     }
 
-    /** The named operator with this token, or null. */
+    /** Returns the named operator that has this token, or null. */
     @Nullable
     Caller operator(String token) throws LoginRefused {
-        // The time of comparing hashes tells nothing of a token with 256 random bits.
+        // The comparison need not take constant time: it compares hashes of tokens with 256 random bits.
         String hash = HexFormat.of().formatHex(KeyMaterial.hash(token));
         for (OperatorToken operator : state.identities().operators().values()) {
             OperatorToken.Secret secret = operator.secret().hash().equals(hash) ? operator.secret() : operator.old();
@@ -47,9 +47,10 @@ final class BearerTokens {
     }
 
     /**
-     * A person with a role is an operator. Anybody else acts in the tenant of the path, or in their first one.
+     * Returns the caller that the JWT identifies. A person with a role is an operator. Any other person acts in the
+     * tenant of the path if that is one of the person's tenants, and otherwise in the first of them.
      *
-     * @param pathTenant empty where the path names none
+     * @param pathTenant empty if the path names no tenant
      */
     Caller holderOfJwt(String token, String pathTenant) throws LoginRefused {
         SignedInPerson person = directory.providers().person(token);

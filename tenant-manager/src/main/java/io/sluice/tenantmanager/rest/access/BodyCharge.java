@@ -12,8 +12,8 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 
 /**
- * Charges the body of a request with a tenant's key to the tenant's memory, from before it is read until the request is
- * answered. The operator's are not charged.
+ * Charges the body of a tenant's request to the tenant's memory, from before the body is read until the response has
+ * ended. It responds with 503 if the memory is not available. Requests of operators are not charged.
  */
 public final class BodyCharge implements Handler<RoutingContext> {
     /** Longer numbers may not fit into an int. */
@@ -48,7 +48,10 @@ public final class BodyCharge implements Handler<RoutingContext> {
         }
     }
 
-    /** The largest there may be where the size is not told. A larger one is refused before it is read. */
+    /**
+     * Returns the bytes to charge: the Content-Length, or the maximum for a body of unknown length. A body above the
+     * maximum is refused before it is read.
+     */
     private int bodyBytes(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         if (length == null) {

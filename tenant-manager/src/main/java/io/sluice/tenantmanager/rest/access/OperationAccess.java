@@ -10,18 +10,19 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may call an operation, as its {@code x-permission} in the OpenAPI description says. The operator may call all.
+ * The permission that a tenant's API key needs for an operation, from {@code x-permission} in the OpenAPI description.
+ * Operators pass this check; {@link RoleAccess} checks their roles.
  */
 public enum OperationAccess {
-    /** The operator alone. */
+    /** Only operators. */
     OPERATOR,
-    /** Any key of the tenant that the path names. */
+    /** Any API key of the tenant that the path names. */
     TENANT,
-    /** A key that may consume from the queue. */
+    /** An API key that may consume from the queue. */
     CONSUME,
-    /** A key that may change the group's queues. */
+    /** An API key that may change the group's queues. */
     MANAGE,
-    /** A key that may make and revoke keys. */
+    /** An API key that may create and revoke API keys. */
     KEYS;
 
     public static OperationAccess of(Operation operation) {
@@ -32,7 +33,10 @@ public enum OperationAccess {
         return valueOf(name.toUpperCase(Locale.ROOT));
     }
 
-    /** What keeps the caller from it, or null. Other tenants do not exist for a tenant. */
+    /**
+     * Returns the error for a caller that lacks the permission, or null. Another tenant's path gets 404, which hides
+     * whether that tenant exists.
+     */
     public @Nullable Problem check(RoutingContext ctx) {
         Principal key = Caller.of(ctx).tenant();
         if (key == null) {

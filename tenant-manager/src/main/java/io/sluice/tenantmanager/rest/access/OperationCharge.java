@@ -9,7 +9,10 @@ import io.vertx.core.Handler;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Charges each request with a tenant's key as one of its operations. The operator pays nothing. */
+/**
+ * Counts each request of a tenant as one of its operations, and responds with 429 if the tenant is over its limit.
+ * Requests of operators are not counted.
+ */
 public final class OperationCharge implements Handler<RoutingContext> {
     private final OpenOperations operations;
 
@@ -28,7 +31,7 @@ public final class OperationCharge implements Handler<RoutingContext> {
             return;
         }
         if (key != null) {
-            // An answer that fails ends more than once.
+            // If writing the response fails, the end handler runs more than once.
             AtomicBoolean closed = new AtomicBoolean();
             ctx.addEndHandler(ended -> {
                 if (closed.compareAndSet(false, true)) {

@@ -8,9 +8,12 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.openapi.contract.Operation;
 import org.jspecify.annotations.Nullable;
 
-/** The least role that an operator needs for an operation. */
+/** The minimum role that an operator needs for an operation of the admin API. */
 public record RoleAccess(OperatorRole needed, boolean hasDryRun) {
-    /** Its {@code x-role} in the OpenAPI description; else viewers read and operators change. */
+    /**
+     * Reads the operation's {@code x-role} from the OpenAPI description. The default is viewer for GET, and operator
+     * for other methods.
+     */
     public static RoleAccess of(Operation operation) {
         OperatorRole usual =
                 operation.getHttpMethod().equals(HttpMethod.GET) ? OperatorRole.VIEWER : OperatorRole.OPERATOR;
@@ -20,11 +23,11 @@ public record RoleAccess(OperatorRole needed, boolean hasDryRun) {
                         .anyMatch(parameter -> parameter.getName().equals("dryRun")));
     }
 
-    /** What keeps the caller from it, or null. {@link OperationAccess} decides about tenants. */
+    /** Returns the error for an operator whose role is too low, or null. {@link OperationAccess} checks tenants. */
     public @Nullable Problem check(Request request) {
         Caller caller = request.caller();
         OperatorRole role = caller.role();
-        // An admin's dry runs stay an admin's: they call identity providers, and read archives.
+        // Dry runs of admin operations still need the admin role: they call identity providers, and read archives.
         OperatorRole min =
                 needed == OperatorRole.OPERATOR && hasDryRun && request.dryRun() ? OperatorRole.VIEWER : needed;
         return role == null || role.includes(min)

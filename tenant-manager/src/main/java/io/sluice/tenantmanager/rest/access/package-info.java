@@ -1,4 +1,4 @@
-/** Who may call a route, and what the call costs. */
+/** Authenticates and authorizes the requests of the admin API, and charges them to their tenants. */
 @NullMarked
 package io.sluice.tenantmanager.rest.access;
 

@@ -6,11 +6,11 @@ import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/** The admin tokens of all nodes, as these last reported them. */
+/** Lists the fingerprints and the use of each node's admin tokens as JSON, from the nodes' last reports. */
 final class AdminTokenViews {
     private AdminTokenViews() {}
 
-    /** One row for each token of each node. */
+    /** Returns one row for each token of each node. */
     static JsonArray of(ClusterView cluster) {
         JsonArray rows = new JsonArray();
         for (ClusterView.Node node : cluster.nodes()) {

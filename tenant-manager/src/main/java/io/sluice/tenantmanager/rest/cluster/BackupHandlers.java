@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a backup, serves its files, and records that it is complete. */
+/** Handles the requests that begin a backup, read its files, and finish or cancel it. */
 public final class BackupHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
@@ -43,7 +43,8 @@ public final class BackupHandlers {
         String id = request.path("id");
         long takenMs = backups.nowMs();
         int shardCount = state.cluster().replicas().size();
-        // The note follows the image in the control log. So this replica then knows every shard that the image names.
+        // The audit note follows the backup's image in the control log. Once the note is applied, this replica has
+        // every shard that the image names.
         backups.begin(id)
                 .onFailure(failure ->
                         backups.release(id).onSuccess(done -> request.refuse(notBegun(failure.getMessage()))))
@@ -90,7 +91,7 @@ public final class BackupHandlers {
         JsonObject body = request.body();
         RecordBackup record = new RecordBackup(
                 request.path("id"), Math.min(body.getLong("takenMs"), backups.nowMs()), body.getLong("bytes"));
-        // A cluster that holds its format back can be backed up too.
+        // A cluster on an older format version lacks this command, so its backup gets only an audit note.
         ControlCommand command = state.cluster().version() >= record.since()
                 ? record
                 : new ControlCommand.Note(record.action(), record.target(), record.id());

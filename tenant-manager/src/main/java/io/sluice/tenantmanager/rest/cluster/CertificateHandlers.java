@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Shows the certificates of the nodes, and revokes them. */
+/** Shows the TLS certificates of the nodes, and handles the request that revokes one. */
 public final class CertificateHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
@@ -69,7 +69,10 @@ public final class CertificateHandlers {
                 done -> JsonObject.of("fingerprint", fingerprint));
     }
 
-    /** Refuses the request if it is not allowed. A node that has not reported its key may be using this one. */
+    /**
+     * Returns whether the revocation may proceed. Unless it is forced, this refuses the request if a node uses the
+     * public key, or has not reported its key.
+     */
     private boolean isAllowed(Request request, String fingerprint) {
         List<String> users = new ArrayList<>();
         List<String> unknown = new ArrayList<>();

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Shows and switches encryption at rest. */
+/** Handles the requests that show, enable and disable encryption at rest. */
 public final class EncryptionHandlers {
     private final ControlService control;
     private final ChangeResponder changes;

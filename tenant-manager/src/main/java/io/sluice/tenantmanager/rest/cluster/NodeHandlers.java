@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that come and go, and new shards; answered once it is decided: {@code GET /v1/cluster} tells when everything is
- * where it should be.
+ * Handles the requests that add or remove a node, or add a shard. The response is sent once the control shard has
+ * accepted the change. {@code GET /v1/cluster} shows when the replicas have moved.
  */
 public final class NodeHandlers {
     private final ControlState state;
@@ -59,7 +59,10 @@ public final class NodeHandlers {
         changes.run(request, new NodeCommand.RemoveNode(node, plan(planner -> planner.removing(node))), done -> view());
     }
 
-    /** Null while some node could not read a plan, and for a node alone, which neither grows nor shrinks. */
+    /**
+     * Returns the replica plan for the change. Returns null if the format version has no plans, and for a cluster of a
+     * single node, which can neither grow nor shrink.
+     */
     private @Nullable ReplicaPlan plan(Function<ReplicaPlanner, ReplicaPlan> change) {
         return state.has(FormatFeature.PLANNED_REPLICAS)
                         && state.cluster().members().size() > 1
@@ -79,7 +82,7 @@ public final class NodeHandlers {
         }
     }
 
-    /** Why the nodes cannot take one more shard now, or empty. */
+    /** Returns the reason why these nodes cannot take the replicas of another shard now, or an empty string. */
     String obstacleToShard(ClusterMap map, List<String> holders) {
         if (holders.stream().filter(nodes(true)::contains).count() <= holders.size() / 2) {
             return "the shard would be held by " + holders + ", of which no majority answers: start those nodes first";
@@ -103,10 +106,11 @@ public final class NodeHandlers {
     }
 
     /**
-     * Asks the control state who votes: a leader's report is some seconds behind a change, and missing in an election.
-     * While a change is under way, the control shard refuses the next one.
+     * Finds a log that would lose its majority if the node {@code gone} were removed. The voters come from the control
+     * state, because a leader's report lags some seconds behind a change and is missing during an election. Nothing is
+     * checked while a change is in progress, because the control shard then refuses the removal.
      *
-     * @return the name of such a log, or empty
+     * @return the name of such a log, or an empty string
      */
     static String logWithoutMajority(ClusterMap map, Set<String> silent, String gone) {
         if (!map.unsettled().isEmpty()) {

@@ -22,7 +22,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 
-/** Plans, the cluster, the audit log, and what is still on its way to the data shards. */
+/**
+ * Handles the operator's requests for plans, the cluster's status, the audit log, and the changes that data shards have
+ * not confirmed yet.
+ */
 public final class OperatorHandlers {
     private final ControlState state;
     private final ChangeResponder changes;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/** The placement of tenants and the roles of shards. */
+/** Handles the requests that place a tenant on general shards or on a dedicated one, and that set a shard's role. */
 public final class PlacementHandlers {
 
     private static final String PINNED = "pinned";
@@ -27,7 +27,7 @@ public final class PlacementHandlers {
     private final NodeHandlers nodes;
     private final LongSupplier staleMs;
 
-    /** @param staleMs the age of the state while it is stale; else 0 */
+    /** @param staleMs returns the age of this node's control state while that is stale, and otherwise 0 */
     public PlacementHandlers(ControlState state, ChangeResponder changes, NodeHandlers nodes, LongSupplier staleMs) {
         this.staleMs = staleMs;
         this.state = state;
@@ -53,7 +53,8 @@ public final class PlacementHandlers {
             named = pinnedNodes(body, now);
             boolean same = body.getString("role").equals(now.getString("role"))
                     && named.equals(now.getBoolean(PINNED) ? nodesOf(now) : List.of());
-            // The command would gather the groups, and so undo the operator's moves of single ones.
+            // Skip the command: it would move all groups of the tenant together, and so undo the operator's moves of
+            // single groups.
             if (same && !now.getBoolean("stalled", false)) {
                 changes.unchanged(request, now.getString("status").equals("ready") ? 200 : 202, now);
                 return;
@@ -62,7 +63,10 @@ public final class PlacementHandlers {
         place(request, new PlacementCommand.PlaceTenant(request.path("tenant"), dedicated, named));
     }
 
-    /** A response lists the nodes of a dedicated shard also if the operator has not named them. */
+    /**
+     * Returns the nodes to pin the shard to, or an empty list. A body may repeat the current nodes without pinning
+     * them, because a response also lists the nodes of an unpinned dedicated shard.
+     */
     private static List<String> pinnedNodes(JsonObject body, JsonObject now) {
         List<String> listed = nodesOf(body);
         boolean pins = body.getBoolean(PINNED) && role(body) == ShardRole.DEDICATED;

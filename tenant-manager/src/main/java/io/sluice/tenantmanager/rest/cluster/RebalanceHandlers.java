@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Plans and begins a rebalance, and tells how far it is. */
+/**
+ * Handles the requests that plan, start and stop a rebalance of replicas and queue groups, and that show its progress.
+ */
 public final class RebalanceHandlers {
-    /** Bounds the log entry, and the work after each later entry. */
+    /** Limits the size of the log entry, and the work after each later entry. */
     private static final int MAX_GROUPS = 1_000;
 
     private final ControlState state;
@@ -102,7 +104,7 @@ public final class RebalanceHandlers {
         GroupPlanner groups = new GroupPlanner(state, loads, shard -> survey.roomBytes(outcome, shard));
         boolean split = request.isTrue("splitTenants");
         List<GroupPlanner.Move> all = groups.plan(split);
-        // It ends after a whole tenant.
+        // The list is cut between two tenants, so it may exceed MAX_GROUPS.
         String last = all.isEmpty()
                 ? ""
                 : all.get(Math.min(all.size(), MAX_GROUPS) - 1).target().tenant();

@@ -12,7 +12,10 @@ import io.sluice.tenantmanager.rest.request.Views;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Shows the format version in force, and raises it where nodes hold it back. */
+/**
+ * Handles the requests that show the cluster's effective format version, and that raise it by lifting the nodes'
+ * version holds.
+ */
 public final class VersionHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
@@ -28,7 +31,10 @@ public final class VersionHandlers {
         versions.ask().onSuccess(nodes -> request.answer(200, view(nodes))).onFailure(request::fail);
     }
 
-    /** Asks all nodes first: a node that has allowed a version cannot go back to the release before. */
+    /**
+     * Raises the version only if all nodes can read the newest one, because a node that has allowed a version cannot be
+     * rolled back to the previous release.
+     */
     public void raise(Request request) {
         versions.ask().onFailure(request::fail).onSuccess(before -> {
             List<String> behind = below(before, "knows");
@@ -47,7 +53,7 @@ public final class VersionHandlers {
     private void raised(Request request, Answer nodes) {
         List<String> behind = below(nodes, "allows");
         if (behind.isEmpty()) {
-            // The note follows the nodes' entries in the log, so this replica has applied them when it answers.
+            // The audit note follows the nodes' entries in the log, so this replica has applied them when it responds.
             ControlCommand note = new ControlCommand.Note("raise version", "cluster", "to " + FormatVersion.NEWEST);
             changes.run(request, note, done -> view(nodes));
         } else {

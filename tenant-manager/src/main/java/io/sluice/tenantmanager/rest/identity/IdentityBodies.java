@@ -19,11 +19,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads and writes the documents about providers and logins, and checks what their schemas cannot say. */
+/**
+ * Converts the cluster's identity providers and a tenant's login rules from and to JSON. It also checks the rules that
+ * their schemas cannot express.
+ */
 public final class IdentityBodies {
     private final ObjectMapper mapper = new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);
 
-    /** In the form that a PUT takes. */
+    /** Returns the document as JSON, in the format that a PUT accepts. */
     public JsonObject view(Record document) {
         return new JsonObject(mapper.valueToTree(document).toString());
     }

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The identity providers of the cluster, and the logins of each tenant. */
+/** Handles the requests that read and change the cluster's identity providers and each tenant's login rules. */
 public final class IdentityHandlers {
     private final ControlState state;
     private final IssuerCache issuers;
@@ -43,7 +43,7 @@ public final class IdentityHandlers {
                 new OperatorTokenHandlers(state, changes, control.secrets().keys());
     }
 
-    /** With those of the session and of operators. */
+    /** Adds these handlers, and also those for the caller's session and for named operators. */
     public void addTo(Map<String, Consumer<Request>> handlers) {
         handlers.put("getSession", new SessionHandler(state)::get);
         handlers.put("listOperators", operators::list);
@@ -107,7 +107,10 @@ public final class IdentityHandlers {
                         SignedClaims.revocation(request.body().getString("claim"))));
     }
 
-    /** Only a new issuer is probed, so that rules can change while a provider is down. */
+    /**
+     * Checks that the issuer has a usable signing key, and then runs the command. Callers pass null for an unchanged
+     * issuer, so that rules can change while a provider is down.
+     */
     private void probeAndRun(
             Request request, @Nullable TokenIssuer issuer, List<String> origins, String field, ControlCommand command) {
         if (issuer == null) {

@@ -15,7 +15,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Undeletes and erases the keys that were revoked with a grace period. */
+/** Undeletes and erases soft-deleted API keys, which are those that were revoked with a grace period. */
 public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
     public void undelete(Request request) {
         TenantRecord tenant = request.tenant(state);
@@ -27,7 +27,10 @@ public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
                 done -> JsonObject.of("undeleted", view(kept)));
     }
 
-    /** The last deletion of that name. Without an id no key replaces an older one, so a retry undoes nothing. */
+    /**
+     * Returns the soft-deleted API key with the request's id, or else the last one of that name. Without an id, keys
+     * that were created after the valid key of that name are ignored, so that a retry undoes nothing.
+     */
     private KeptKey find(Request request, TenantRecord tenant) {
         String name = request.path("key");
         long id = request.longParameter("id", 0);
@@ -49,7 +52,10 @@ public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
                 done -> JsonObject.of("erased", view(kept)));
     }
 
-    /** Its row in the list of deletions. Released programs expect a group in each row. */
+    /**
+     * Returns the API key's row in the list of deletions. Its group is empty, because released programs expect that
+     * field in each row.
+     */
     public static JsonObject view(KeptKey kept) {
         return JsonObject.of(
                         "id",

@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a tenant. */
+/** Handles the requests that list, create, rotate and revoke a tenant's API keys and device keys. */
 public final class KeyHandlers {
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
     private static final int LARGEST_PAGE = 1_000;
@@ -76,7 +76,10 @@ public final class KeyHandlers {
         return new GeneratedSecrets(request, secrets.keys(), material);
     }
 
-    /** The control machine recognizes a repetition by its supplied secret, so a repeatable one is logged as such. */
+    /**
+     * Returns whether a generated secret is logged as if the caller had supplied it. That is needed if the request may
+     * be a retry, because the control machine recognizes a retry by its supplied secret.
+     */
     private boolean countsAsSupplied(GeneratedSecrets generator) {
         return generator.mayBeRepetition() && state.has(FormatFeature.SUPPLIED_SECRETS);
     }
@@ -132,7 +135,7 @@ public final class KeyHandlers {
                 done -> new JsonObject().put("keys", keys));
     }
 
-    /** What the body says of signing, or null. */
+    /** Returns the signing settings that the body requests, with the encrypted secret, or null. */
     private @Nullable SigningSpec signing(Request request, String secret) {
         JsonObject signing = request.body().getJsonObject("signing");
         TenantRecord tenant = state.tenant(request.path("tenant"));
@@ -184,7 +187,7 @@ public final class KeyHandlers {
         return key == null ? new JsonObject().put("name", name) : Views.key(key);
     }
 
-    /** Names of the keys that are still there and were made with that one. */
+    /** Returns the names of the remaining API keys that were created with the given key. */
     private static JsonArray madeBy(Key key, Done done) {
         JsonArray names = new JsonArray();
         TenantRecord tenant = done.tenant();
@@ -208,7 +211,7 @@ public final class KeyHandlers {
         });
     }
 
-    /** A revocation is final unless the request asks for a grace period. */
+    /** Returns the command for the revocation, which is final unless the request asks for a grace period. */
     private ControlCommand revocation(Request request) {
         boolean made = request.isTrue("made");
         boolean mustKeep = request.parameter("keepMs") != null;
@@ -231,7 +234,10 @@ public final class KeyHandlers {
                 : new KeptKeyCommand.RevokeSparing(request.path("tenant"), request.path("key"), made, spared);
     }
 
-    /** The kept keys of that name which the requester may not erase. None if nothing else has the name. */
+    /**
+     * Returns the ids of the soft-deleted API keys of that name which the requester lacks the permissions to erase. The
+     * list is empty if the revocation would affect no other key.
+     */
     private List<Long> sparedIds(Request request) {
         Principal by = request.requester().key();
         TenantRecord tenant = state.tenant(request.path("tenant"));
@@ -251,7 +257,7 @@ public final class KeyHandlers {
             return List.of();
         }
         Key living = tenant.keys().get(name);
-        // One that has the revoked secret is erased all the same.
+        // A soft-deleted key that has the revoked secret is erased regardless, so it causes no warning.
         if (living == null
                 || stronger.stream()
                         .anyMatch(kept -> !living.hasSecret(kept.key().secret().hash()))) {

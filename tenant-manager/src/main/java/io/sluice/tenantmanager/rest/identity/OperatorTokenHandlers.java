@@ -15,7 +15,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Operators with names, and their tokens. */
+/** Handles the requests that list and create named operators, and that rotate and revoke their tokens. */
 final class OperatorTokenHandlers {
     private static final long DEFAULT_VALID_MS = TimeUnit.DAYS.toMillis(90);
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
@@ -65,7 +65,10 @@ final class OperatorTokenHandlers {
         run(request, command, command.name(), made);
     }
 
-    /** The machine of an older format takes a repetition for a new request, so that is not logged. */
+    /**
+     * Runs the command, and responds with the token. On an older format version a retry is not logged, because the
+     * control machine would treat it as a new request.
+     */
     private void run(Request request, IdentityCommand command, String name, KeyMaterial.Made made) {
         if (!state.has(FormatFeature.REPEATED_OPERATOR_TOKENS)
                 && state.identities().hasToken(name, made.hash())) {

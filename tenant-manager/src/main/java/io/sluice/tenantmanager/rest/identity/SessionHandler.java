@@ -10,7 +10,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
-/** Tells callers who they are. */
+/** Responds with the caller's identity: an operator's name and role, or a tenant's API key and its permissions. */
 final class SessionHandler {
     private final ControlState state;
 

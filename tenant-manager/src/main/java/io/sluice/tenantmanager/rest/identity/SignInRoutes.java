@@ -18,10 +18,13 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.util.Objects;
 
-/** The steps by which the console gets an ID token. They need no credential, and change nothing on the node. */
+/**
+ * Serves {@code /v1/sign-in}, the OpenID Connect code flow by which the console gets an ID token. These routes need no
+ * credential, and change nothing on the node.
+ */
 public final class SignInRoutes {
     private static final int MAX_BODY_BYTES = 8_192;
-    /** Before the routes that ask for a credential. */
+    /** Orders these routes before those that require a credential. */
     private static final int FIRST = -1;
 
     private final IdentityProviders providers;

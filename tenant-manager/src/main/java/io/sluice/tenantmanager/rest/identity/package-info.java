@@ -1,4 +1,4 @@
-/** Routes for keys, logins, operators and sign-in. */
+/** Routes for API keys, logins, operators and sign-in. */
 @NullMarked
 package io.sluice.tenantmanager.rest.identity;
 

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The series of the cluster's members, leaders and clocks, as one node sees them. Prometheus has no series for a node
- * that its service discovery no longer lists, so the alerts learn from the other nodes which nodes should exist.
+ * Exports metrics on the cluster's members, leaders and clocks, as this node sees them. Prometheus has no series for a
+ * node that its service discovery no longer lists, so the alerts use the other nodes' series to find missing nodes.
  */
 public final class ClusterSeries {
     private final Meters meters;

@@ -18,7 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Who is connected, to all nodes. */
+/** Handles the requests that list the client connections of all nodes, and that close one. */
 public final class ConnectionHandlers {
     private static final int DEFAULT_LIMIT = 50;
 
@@ -61,7 +61,7 @@ public final class ConnectionHandlers {
                 .onFailure(request::fail);
     }
 
-    /** Ids grow with time. */
+    /** Returns one page of connections, newest first. Connection ids increase with time. */
     private static JsonObject page(NodeLists.Answer found, int limit) {
         List<JsonObject> rows = found.rows().stream()
                 .sorted(Comparator.comparing((JsonObject row) -> row.getString("id"))

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What happened lately, to the cluster or to one tenant. */
+/** Handles the requests that list recent events of the cluster or of one tenant. */
 public final class EventHandlers {
     private static final int DEFAULT_LIMIT = 100;
 

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The series of a tenant's links, and of the links that read its offers. The latter have the label {@code reader}, and
- * tell no more than the list of offers and the events do.
+ * The Prometheus series of a tenant's links, and of the other tenants' links that read its offers. The latter have the
+ * label {@code reader}, and reveal no more than the list of offers and the events do.
  *
- * @param linkIds by the labels of their series
- * @param statuses by link id
+ * @param linkIds the link ids, by the labels of their series
+ * @param statuses the statuses, by link id
  */
 record LinkSeries(Map<List<String>, Long> linkIds, Map<Long, LinkStatus> statuses) {
     static Future<LinkSeries> collect(Shares shares, LinkList running, TenantRecord tenant) {

@@ -24,9 +24,15 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What happens now and happened lately. */
+/**
+ * Serves the console's overview from the traffic samples: the current rates of the cluster or a tenant, the most
+ * important finding, a tenant's history, and the list of tenants.
+ */
 public final class NowHandlers {
-    /** What the console lists. It names no limit: validating a parameter is a third of the cost of this request. */
+    /**
+     * The number of tenants that the console lists. The console sends no limit, because validating a parameter is a
+     * third of the cost of this request.
+     */
     private static final int DEFAULT_LIMIT = 50;
 
     private static final Column PUBLISHED = Column.ALL.get(0);
@@ -47,7 +53,12 @@ public final class NowHandlers {
     private final GrowingBacklogs backlogs;
     private volatile @Nullable Made made;
 
-    /** @param sample number of the sample @param changes number of the last change of the definitions */
+    /**
+     * The inputs that determine a response, and so the key of the cached one.
+     *
+     * @param sample the number of the sample
+     * @param changes the number of the last change of the definitions
+     */
     private record Asked(long sample, long changes, int limit, boolean recent) {}
 
     private record Made(Asked asked, Buffer answer) {}
@@ -59,7 +70,10 @@ public final class NowHandlers {
         this.cluster = cluster;
     }
 
-    /** Many consoles may be open: all of them get the same until there is another sample or something is changed. */
+    /**
+     * Responds with the cluster's overview. Many consoles may be open, so the response is cached until there is a new
+     * sample or a definition changes.
+     */
     public void now(Request request) {
         Samples.Newest newest = samples.newest();
         Asked asked = new Asked(
@@ -110,7 +124,7 @@ public final class NowHandlers {
         return new NodeSurvey(state, cluster).finding().map(found::orWorse).orElse(found);
     }
 
-    /** Lists the quiet ones too. */
+    /** Lists all tenants, including those without traffic. */
     public void listTenants(Request request) {
         boolean withFigures = request.isTrue("figures");
         request.answer(

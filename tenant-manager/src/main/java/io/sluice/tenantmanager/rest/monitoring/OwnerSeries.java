@@ -5,11 +5,14 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
-/** One series for each tenant that names an owner or a contact. Alarms take their labels from it. */
+/** Exports one series for each tenant that has an owner or a contact. Alerts take their labels from that series. */
 public final class OwnerSeries {
     private OwnerSeries() {}
 
-    /** Every node shows all of them, so that a change of leader does not change the labels of an alarm. */
+    /**
+     * Registers the series. Every node exports all of them, so that a change of leader does not change the labels of an
+     * alert.
+     */
     public static void show(Meters meters, ControlState state) {
         meters.table(
                 List.of(new Meters.Column("sluice_tenant_owner", "1, with the owner and the contact of a tenant")),

@@ -16,7 +16,10 @@ final class PrometheusText {
     }
 
     /**
-     * @param name without {@code sluice_}; a counter's ends in {@code _total} @param labels name, value, name, value …
+     * Adds one series with the tenant's label.
+     *
+     * @param name the metric's name without {@code sluice_}; a counter's name ends in {@code _total}
+     * @param labels alternating names and values
      */
     void add(String name, Number value, String... labels) {
         StringBuilder text = families.computeIfAbsent(

@@ -31,7 +31,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** One tenant's figures for Prometheus. They cover the cluster, since a tenant may reach it by a single address. */
+/**
+ * Serves one tenant's metrics in the text format of Prometheus. They cover the whole cluster, since a tenant may reach
+ * it through a single address.
+ */
 public record TenantMetrics(ControlState state, Samples samples, QueueList queues, DataShards shards, LinkList links) {
     private static final int MAX_TEMPORARY_QUEUES = 1_000;
     private static final int MAX_TOPICS = 100;
@@ -39,7 +42,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
     private static final int MAX_LAGS = 1_000;
     private static final long SHARD_TIMEOUT_MS = 3_000;
 
-    /** Series, and their fields in the list of queues. */
+    /** Maps the name of each series to its field in a row of the queue list. */
     private static final Map<String, String> OF_QUEUES = Map.of(
             "queue_in_total",
             "in",
@@ -66,7 +69,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
 
     public void scrape(Request request) {
         TenantRecord tenant = request.tenant(state);
-        // It runs beside the other requests, since it may wait for a node that does not respond.
+        // This runs in parallel with the other queries, since it may wait for a node that does not respond.
         Future<LinkSeries> linked = LinkSeries.collect(state.shares(), links, tenant);
         queues.rows(request, tenant, MAX_TEMPORARY_QUEUES)
                 .compose(rows -> subscriptions(request, rows)
@@ -77,7 +80,10 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
                 .onFailure(request.ctx()::fail);
     }
 
-    /** By the address of their queue. One question at a time, until a shard does not answer. */
+    /**
+     * Returns the statistics of subscriptions, by the address of their queue. It queries one queue at a time, and stops
+     * at the first failure.
+     */
     private Future<Map<String, List<SubscriptionStats>>> subscriptions(
             Request request, Map<QueuePath, JsonObject> rows) {
         List<QueuePath> topics = rows.entrySet().stream()
@@ -99,7 +105,10 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         return asked.transform(ended -> Future.succeededFuture(found));
     }
 
-    /** Does not wait again for a shard that has given no figures, since Prometheus would give up the scrape. */
+    /**
+     * Collects the lags of consumer groups and the open transactions. It skips shards that have returned no statistics,
+     * since waiting for them again would let the scrape time out.
+     */
     private Future<OfKafka> ofKafka(Request request, TenantRecord tenant, Map<QueuePath, JsonObject> rows) {
         Set<Integer> silent = new HashSet<>();
         rows.forEach((at, row) -> {
@@ -191,7 +200,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         }
     }
 
-    /** Few queues have such messages, so the others get no series. */
+    /** Adds the series of scheduled and prepared messages, only for the few queues that have them. */
     private static void addDeferred(PrometheusText text, String queue, JsonObject row) {
         if (row.containsKey(QueueDetails.SCHEDULED)) {
             text.add("queue_scheduled", row.getLong(QueueDetails.SCHEDULED), "queue", queue);

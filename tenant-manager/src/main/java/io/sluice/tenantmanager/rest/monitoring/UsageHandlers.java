@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** The usage records of one tenant, or of all. */
+/** Handles the requests for the usage records of one tenant or of all tenants, as JSON or CSV. */
 public final class UsageHandlers {
-    /** Reports of one tenant, or of all operators, that are being made or sent. */
+    /** The maximum number of reports in progress for one tenant, and for all operators together. */
     private static final int MAX_OPEN = 4;
 
     private final ControlService control;
@@ -79,7 +79,10 @@ public final class UsageHandlers {
         }
     }
 
-    /** Only a client that expects pages gets one: a bill must not end early unnoticed. */
+    /**
+     * Sends the report. A partial report is refused unless the client has asked for pages, so that a bill is never
+     * incomplete without notice.
+     */
     private static Future<Void> answer(Request request, UsageQuery query, UsageReport report) {
         if (report.isTooLarge()) {
             throw Declined.invalid(

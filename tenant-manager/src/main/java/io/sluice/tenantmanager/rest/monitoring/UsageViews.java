@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** Usage records as JSON and as CSV, with the same fields. */
+/** Formats usage records as JSON and as CSV, with the same fields. */
 final class UsageViews {
     /** Names that a spreadsheet would read as a formula, a number, a truth value or a date. */
     private static final Pattern NO_TEXT = Pattern.compile(
@@ -55,7 +55,10 @@ final class UsageViews {
         return out.appendString("\r\n");
     }
 
-    /** No name contains an apostrophe, a comma or a quotation mark. */
+    /**
+     * Prefixes an apostrophe if a spreadsheet would not read the name as text. Nothing needs escaping, because no name
+     * contains an apostrophe, a comma or a quotation mark.
+     */
     static String text(String name) {
         return NO_TEXT.matcher(name).matches() ? "'" + name : name;
     }

@@ -1,4 +1,4 @@
-/** Routes that show connections, events and usage. */
+/** Routes and metrics that show connections, events, current traffic and usage. */
 @NullMarked
 package io.sluice.tenantmanager.rest.monitoring;
 

@@ -29,7 +29,7 @@ final class DeferredRead implements PageSource {
     private final DeferredPage.Query query;
     private final boolean showsContent;
 
-    /** The fields of each message apart from its content, by the message's place. */
+    /** The JSON fields of each message apart from its content, in the order of the page. */
     private final List<JsonObject> heads = new ArrayList<>();
 
     private DeferredPage.Cursor next = DeferredPage.Cursor.START;

@@ -72,7 +72,7 @@ public final class DeletionHandlers {
         this.keys = new KeptKeyHandlers(state, changes);
     }
 
-    /** An empty name of a queue stands for the group. */
+    /** Adds the handlers. In the methods that they call, an empty queue name stands for the whole group. */
     public void addTo(Map<String, Consumer<Request>> handlers) {
         SubscriptionDeletion subscriptions = new SubscriptionDeletion(control, changes, surveys);
         handlers.put("deleteSubscription", subscriptions::delete);
@@ -118,7 +118,10 @@ public final class DeletionHandlers {
         return queue.isEmpty() ? JsonObject.of("group", group) : JsonObject.of("queue", group + "/" + queue);
     }
 
-    /** What cannot be kept is deleted all the same: programs delete queues to get room. */
+    /**
+     * Returns the command for a soft deletion. If that is not possible, it warns and returns a permanent deletion,
+     * because programs delete queues in order to free capacity.
+     */
     private Future<ControlCommand> keepIfPossible(Request request, KeepingCommand.RetireItem retire) {
         TenantRecord tenant = state.tenant(retire.tenant());
         GroupRecord group = tenant == null ? null : tenant.groups().get(retire.group());
@@ -131,7 +134,7 @@ public final class DeletionHandlers {
                     "that needs format version " + FormatFeature.KEPT_QUEUES.since() + ": " + FormatVersion.REMEDY);
         }
         if (tenant == null || group == null) {
-            // The log decides whether it exists, since this replica may lag.
+            // The control log decides whether the group exists, since this replica may lag.
             return Future.succeededFuture(retire);
         }
         if (!KeepingRules.canKeep(state, group)) {
@@ -202,7 +205,7 @@ public final class DeletionHandlers {
             bringBack(request, tenant, item, command);
             return;
         }
-        // Expiry is held only for what can return.
+        // A dry run comes first, so that expiry is paused only if the undeletion is allowed.
         changes.perform(request, ChangeOrder.of(command), PerformOptions.DRY_RUN)
                 .onFailure(request.ctx()::fail)
                 .onSuccess(tried -> {
@@ -245,7 +248,12 @@ public final class DeletionHandlers {
                 + (mayMerge ? ". `queue undelete --merge` in place of --as moves each message once" : "");
     }
 
-    /** The last deletion of that name, and rather one with messages. @throws Declined if there is none */
+    /**
+     * Returns the deletion with the request's id, or else the last one of that name. A deletion that may have messages
+     * is preferred.
+     *
+     * @throws Declined if there is none
+     */
     private DeletedItem find(Request request, TenantRecord tenant, String queue) {
         String group = request.path("group");
         long id = request.longParameter("id", 0);
@@ -325,7 +333,7 @@ public final class DeletionHandlers {
             view.put("kind", "subscription")
                     .put("subscription", item.subscription().name());
         }
-        // Tenants see this, so it names no operator. The audit log does.
+        // Tenants see this view, so it does not name the operator. The audit log does.
         view.put("deleted", Views.time(item.deletedMs()))
                 .put("deletedBy", item.deletedBy().startsWith(AuditRecord.KEY) ? item.deletedBy() : "operator")
                 .put("keptUntil", Views.time(item.eraseMs()));

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Queue groups and queues. */
+/** Handles the requests that list, read, create and change queue groups and queues, move a group, and purge a queue. */
 public final class GroupHandlers {
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
@@ -118,7 +118,7 @@ public final class GroupHandlers {
         List<QueuePart> parts = at.parts();
         QueueRecord queue = at.queue();
         if (parts.size() > 1) {
-            // A silent partition 0 makes the view incomplete, and is not asked again.
+            // If partition 0 does not respond, the view is incomplete, and its shard is not queried for the policy.
             new PartitionStats(shards)
                     .available(parts)
                     .onSuccess(found -> PolicyViews.find(
@@ -180,7 +180,10 @@ public final class GroupHandlers {
         return queue == null ? new JsonObject() : Views.queue(queue);
     }
 
-    /** As it is now, since the confirmation came after the decision. */
+    /**
+     * Returns the group from the current state, because the shard's confirmation has changed it since the command was
+     * applied.
+     */
     private @Nullable GroupRecord current(Done done, String name) {
         TenantRecord decided = done.tenant();
         TenantRecord tenant = decided == null ? null : state.tenant(decided.name());

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The session states and temporary queues of a group. Only its data shard knows them. */
+/**
+ * Handles the requests that list and delete a group's session states and temporary queues, and that purge such a queue.
+ * Both are stored only in the group's data shard.
+ */
 public record LocalsHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
     private static final int DEFAULT_LIMIT = 100;

@@ -37,7 +37,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An undeletion with {@code merge=true}. It begins a merge, or continues the one that is under way. */
+/**
+ * Handles one request to undelete a queue with {@code merge=true}. A merge undeletes the queue under another name, and
+ * redrives its messages into the queue that has its name now. The request begins a merge, or continues the one in
+ * progress.
+ */
 final class MergeRequest {
     private static final Pattern DELETION_ID = Pattern.compile(" from deletion (\\d+)");
 
@@ -50,10 +54,10 @@ final class MergeRequest {
     private final String name;
     private final JsonObject answer;
 
-    /** The name of the queue that holds the deleted messages during the merge. */
+    /** The name of the queue that stores the deleted messages during the merge. */
     private String source;
 
-    /** Of the deletion that is merged; 0 if the request continues a merge without naming it. */
+    /** The id of the deletion that is merged; 0 if the request continues a merge without naming it. */
     private long id;
 
     MergeRequest(Request request, ControlState state, DataShards shards, ChangeResponder changes) {
@@ -73,8 +77,10 @@ final class MergeRequest {
     }
 
     /**
+     * Validates the request, and begins or continues the merge.
+     *
      * @param finder finds the deleted queue
-     * @param plainly undeletes it under its own name, which is free
+     * @param plainly undeletes the queue under its own name; it is called if there is no queue to merge into
      */
     void run(Supplier<DeletedItem> finder, Consumer<Request> plainly) {
         if (request.parameter("as") != null || request.isTrue("holdExpiry")) {
@@ -123,7 +129,7 @@ final class MergeRequest {
         }
     }
 
-    /** The deletions of this name whose merges have begun, as far as the audit log goes back. */
+    /** Returns the ids of this name's deletions whose merges have begun, as far as the audit log goes back. */
     private List<Long> begunIds(TenantRecord tenant) {
         var undelete = new KeepingCommand.UndeleteItem(tenant.name(), 0, groupName, source);
         String target = undelete.target();
@@ -141,7 +147,10 @@ final class MergeRequest {
                 .filter(item -> tenant.present(item.home()).name().equals(groupName));
     }
 
-    /** A request that is repeated after its merge has ended must not take an older deletion. */
+    /**
+     * Returns whether the request must name the deletion by its id. A request that is retried after its merge has ended
+     * must not merge an older deletion.
+     */
     private boolean isAmbiguous(TenantRecord tenant, DeletedItem item) {
         return kept(tenant).count() > 1 || begunIds(tenant).stream().anyMatch(begun -> begun > item.id());
     }
@@ -159,7 +168,11 @@ final class MergeRequest {
                                 local.ownerId() != 0)));
     }
 
-    /** @param item null if the merge is under way */
+    /**
+     * Refuses the request, undeletes the queue without a merge, or begins or continues the merge.
+     *
+     * @param item null if the merge is in progress
+     */
     private void choose(
             TenantRecord tenant,
             @Nullable DeletedItem item,
@@ -237,7 +250,10 @@ final class MergeRequest {
                 progress.finished());
     }
 
-    /** A request without an id may have meant a later deletion than the one whose merge it continues. */
+    /**
+     * Adds the ids of the name's other deletions, with a warning. A request without an id may have meant one of those,
+     * and not the one whose merge it continues.
+     */
     private JsonObject withWaiting(TenantRecord tenant, JsonObject merge) {
         List<String> waiting = kept(tenant)
                 .filter(DeletedItem::mayHaveMessages)

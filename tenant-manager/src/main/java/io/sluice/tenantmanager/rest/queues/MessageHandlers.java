@@ -38,7 +38,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the messages of a defined or temporary queue, searches them, and lists its deferred ones. */
+/**
+ * Handles the requests that peek at or search the messages of a queue, and that list its scheduled or prepared
+ * messages. Only a tenant gets the content, which counts towards its memory and its delivery rates.
+ */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
     private static final long MAX_LOAN_SEND_MS = 10_000;
@@ -51,7 +54,10 @@ public final class MessageHandlers {
     private final BodyMemory memory;
     private final PageLoan loan;
 
-    /** Tenants that look just now, have not read what they asked for, or have to pay for it first. */
+    /**
+     * The ids of the tenants whose next request gets 429: their last page is still being read or sent, or their
+     * delivery rates have not covered it yet.
+     */
     private final Set<Long> busy = ConcurrentHashMap.newKeySet();
 
     public MessageHandlers(
@@ -215,7 +221,10 @@ public final class MessageHandlers {
             return request.ctx().response().closed() ? Future.succeededFuture(false) : serve(PageCharge.onLoan());
         }
 
-        /** A read counts also if it is dropped, since its client may disconnect before the next one. */
+        /**
+         * Charges a read to the tenant's delivery rates, and returns the wait in milliseconds. A read whose result is
+         * dropped is charged too, since its client may disconnect before the next attempt.
+         */
         private long payFor(PeekedMessages read, @Nullable MessageSearch search) {
             long waitMs = showsContent(request)
                     ? pay(at.tenant().id(), read.messages(), search == null ? 0 : search.plainBytes())
@@ -244,7 +253,10 @@ public final class MessageHandlers {
         }
     }
 
-    /** What was read counts as delivered, or looking would be a way around the tenant's rates. Returns the wait. */
+    /**
+     * Counts the messages as delivered, so that a peek cannot bypass the tenant's rate limits. Returns the milliseconds
+     * for which the tenant is throttled.
+     */
     private long pay(long tenantId, List<InspectedMessage> messages, long moreBytes) {
         long bytes = messages.stream()
                 .mapToLong(message -> message.content().remaining())

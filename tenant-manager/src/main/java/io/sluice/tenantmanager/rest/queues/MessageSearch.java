@@ -14,14 +14,17 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a search through a queue. The client keeps the place, so a node holds nothing between two steps.
+ * Filters one batch of a queue's messages by message key, header and text. Each batch is one step of a search. The
+ * client sends the cursor with each request, so the node stores nothing between two steps.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
 final class MessageSearch {
-    /** Below the burst of the smallest plan. */
+    /** The maximum number of messages that one step reads. It is below the burst of the smallest plan. */
     static final int STEP_MESSAGES = 250;
-    /** Bounds one decompressed body, and ends the step once its bodies together have reached it. */
+    /**
+     * Limits the size of one decompressed body. A step also ends once its decompressed bodies together reach this size.
+     */
     static final int MAX_PLAIN_BYTES = 4 << 20;
 
     private static final int SHOWN_BODY_BYTES = 64 << 10;
@@ -33,14 +36,18 @@ final class MessageSearch {
     private int unreadCount;
     private long plainBytes;
 
-    /** An empty condition holds for every message. @param header {@code NAME} or {@code NAME=VALUE} */
+    /**
+     * Creates a search. An empty condition matches every message.
+     *
+     * @param header {@code NAME} or {@code NAME=VALUE}
+     */
     MessageSearch(String key, String header, String text) {
         this.key = key;
         this.header = header;
         this.text = new TextFinder(text);
     }
 
-    /** Null if the request has no condition. */
+    /** Returns the request's search, or null if the request has no condition. */
     static @Nullable MessageSearch of(Request request) {
         String key = request.parameter("key", "");
         String header = request.parameter("header", "");
@@ -48,7 +55,7 @@ final class MessageSearch {
         return (key + header + text).isEmpty() ? null : new MessageSearch(key, header, text);
     }
 
-    /** The first matches, and the place of the next step. */
+    /** Returns the first matches, and the cursor of the next step. */
     PeekedMessages filter(PeekedMessages read, int maxCount) {
         List<InspectedMessage> found = new ArrayList<>();
         for (InspectedMessage message : read.messages()) {
@@ -63,7 +70,7 @@ final class MessageSearch {
         return new PeekedMessages(found, read.next());
     }
 
-    /** An answer shows as much of a body as one without a search. */
+    /** Truncates the body to the length that a peek without a search shows. */
     private static InspectedMessage cut(InspectedMessage whole) {
         ByteBuffer content = whole.content();
         int end = Math.min(content.limit(), MessageFormat.bodyPosition(content, 0) + SHOWN_BODY_BYTES);
@@ -98,7 +105,10 @@ final class MessageSearch {
         return parts.length == 1 ? headers.containsKey(header) : parts[1].equals(headers.get(parts[0]));
     }
 
-    /** Null if it is too large or damaged, or if a node of an older format has cut it. */
+    /**
+     * Returns the uncompressed body. Returns null if it is too large or damaged, or if a node of an older format has
+     * truncated it.
+     */
     private @Nullable ByteBuffer plainBody(ByteBuffer message) {
         if (message.limit() < MessageFormat.sizeBytes(message, 0)) {
             return null;
@@ -123,12 +133,12 @@ final class MessageSearch {
         return examinedCount;
     }
 
-    /** Messages whose bodies could not be searched. */
+    /** Returns the number of messages whose bodies could not be searched. */
     int unreadCount() {
         return unreadCount;
     }
 
-    /** What was decompressed. */
+    /** Returns the number of bytes that decompression has produced. */
     long plainBytes() {
         return plainBytes;
     }

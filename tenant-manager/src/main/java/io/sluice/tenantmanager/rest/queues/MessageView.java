@@ -12,11 +12,11 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A stored message as JSON, with the names that the WebSocket protocol has for the fields of a message. */
+/** Converts a stored message to JSON, with the field names of the WebSocket protocol. */
 final class MessageView {
     private MessageView() {}
 
-    /** @param placed whether the message can be named by its position */
+    /** @param placed whether the message has a position by which a request can name it */
     static JsonObject of(InspectedMessage message, boolean placed) {
         JsonObject json = new JsonObject()
                 .put("published", Views.time(message.publishedMs()))
@@ -73,7 +73,10 @@ final class MessageView {
         }
     }
 
-    /** A cut inside a character would make text look like bytes. */
+    /**
+     * Removes an incomplete UTF-8 character from the end of a truncated text, which would otherwise be shown as binary
+     * data.
+     */
     private static byte[] withoutSplitCharacter(byte[] body) {
         ByteBuffer rest = ByteBuffer.wrap(body);
         boolean isText = StandardCharsets.UTF_8

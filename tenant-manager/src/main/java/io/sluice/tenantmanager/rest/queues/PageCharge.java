@@ -6,12 +6,15 @@ import io.sluice.tenantmanager.spi.BodyMemory;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Charges each step of one peek or search to its tenant, before that step makes its bytes. Safe for any thread. */
+/**
+ * Reserves a tenant's memory for one peek or search. Each step (reading, searching, encoding) is charged before it
+ * allocates its bytes. Safe for any thread.
+ */
 final class PageCharge {
-    /** A page ends after 1 MB, to which its last partition may add as much, and one message. */
+    /** A page ends after 1 MB. Its last partition may add another 1 MB and one message. */
     private static final long READ_BYTES = 3 << 20;
 
-    /** A string or base64, and the answer. */
+    /** The copies of a message's content: a string or its base64 encoding, and the response. */
     private static final int TEXT_COPIES = 3;
 
     /** What an escape adds to a byte. A character of four bytes may become two escapes. */
@@ -36,24 +39,31 @@ final class PageCharge {
         this.weight = weight;
     }
 
-    /** For the peek that has the {@link PageLoan}. It charges no tenant, and is never refused. */
+    /** Returns the charge for the peek that has the {@link PageLoan}. It charges no tenant, and is never refused. */
     static PageCharge onLoan() {
         return new PageCharge((tenantId, weight, bytes) -> () -> {}, 0, 1);
     }
 
-    /** Returns false without room. */
+    /** Reserves the memory for reading a page. Returns false if it is not available. */
     boolean coverRead() {
         return hold(READ_BYTES);
     }
 
-    /** Takes the memory that was refused last, so that a new attempt gets further. Returns false without room. */
+    /**
+     * Reserves the amount that was refused last, so that a new attempt gets further. Returns false if it is not
+     * available.
+     */
     synchronized boolean coverRefused() {
         long bytes = Math.max(READ_BYTES, refusedBytes);
         reservedBytes = hold(bytes) ? bytes : 0;
         return reservedBytes > 0;
     }
 
-    /** The messages to show, with their text charged. Null without room. @param search null to show all */
+    /**
+     * Returns the messages to show, and reserves the memory for their JSON. Returns null if it is not available.
+     *
+     * @param search null to show all messages
+     */
     @Nullable
     PeekedMessages select(PeekedMessages read, @Nullable MessageSearch search, int maxCount) {
         long readBytes = read.messages().stream()
@@ -85,7 +95,7 @@ final class PageCharge {
         return bytes;
     }
 
-    /** In the place of what it held. */
+    /** Replaces the current reservation with one of this size, unless {@link #coverRefused} has reserved enough. */
     private synchronized boolean hold(long bytes) {
         if (giveBack != null && bytes <= reservedBytes) {
             return true;

@@ -9,9 +9,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs the peeks and searches that do not fit their tenant's memory, one at a time and in order (docs/adr/0230).
+ * Runs the peeks and searches that do not fit into their tenant's memory, one at a time and in order (docs/adr/0230).
+ * The running peek has the <em>loan</em>: the permission to exceed the memory limit.
  *
- * <p><em>Invariants:</em> a waiting peek holds no messages. The caller submits at most one peek for each tenant. Safe
+ * <p><em>Invariants:</em> a waiting peek buffers no messages. The caller submits at most one peek for each tenant. Safe
  * for any thread.
  */
 final class PageLoan {
@@ -20,7 +21,7 @@ final class PageLoan {
     private final Vertx vertx;
     private final long maxSendMs;
 
-    /** The first one has the loan. */
+    /** The peeks in the order of their arrival. The first one has the loan. */
     private final Queue<Promise<Boolean>> borrowers = new ArrayDeque<>();
 
     /** @param maxSendMs how long a client may take to read its response while another peek waits */
@@ -30,10 +31,10 @@ final class PageLoan {
     }
 
     /**
-     * Starts the peek in its turn, or as soon as its own tenant has the memory.
+     * Starts the peek when it gets the loan, or as soon as its own tenant has the memory.
      *
-     * @param takeOwnMemory is polled while the peek waits
-     * @param peek is told whether it has the loan, which it then keeps until its future completes
+     * @param takeOwnMemory tries to reserve the tenant's memory; it is polled while the peek waits
+     * @param peek receives whether it has the loan, which it then keeps until its future completes
      */
     <T> Future<T> run(BooleanSupplier takeOwnMemory, Function<Boolean, Future<T>> peek) {
         Promise<Boolean> turn = Promise.promise();

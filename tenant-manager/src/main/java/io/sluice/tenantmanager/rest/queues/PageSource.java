@@ -8,6 +8,10 @@ import io.vertx.core.json.JsonObject;
 interface PageSource {
     Future<PeekedMessages> read();
 
-    /** @param shown some or all of the messages that were read */
+    /**
+     * Returns the JSON of the page.
+     *
+     * @param shown some or all of the messages that were read
+     */
     JsonObject page(PeekedMessages shown);
 }

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills one page of messages from one partition after another. With several, a place also holds the number of its
- * partition, so that clients page and search as in any queue.
+ * Reads one page of a queue's messages, from one partition after another. If there are several partitions, a cursor
+ * also encodes the partition's number, so that clients page and search as in any other queue.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -30,7 +30,10 @@ final class PeekWalk implements PageSource {
     private final List<QueuePart> parts;
     private final Peek wanted;
 
-    /** Not the number of partitions, which may rise between two pages. */
+    /**
+     * A cursor is {@code position * stride + partition}. The stride is not the number of partitions, because that may
+     * rise between two pages.
+     */
     private final int stride;
 
     private final List<InspectedMessage> found = new ArrayList<>();
@@ -91,7 +94,7 @@ final class PeekWalk implements PageSource {
     /** Shows a message of this walk with its position in its partition. */
     private JsonObject view(InspectedMessage message) {
         QueuePart part = parts.get((int) (message.place() % stride));
-        // What is delayed has no position yet, and what consumers have cannot be picked.
+        // A delayed message has no position yet, and an unacked one cannot be selected by its position.
         JsonObject view = MessageView.of(at(message.place() / stride, message), wanted.part() == Peek.Part.READY);
         return part.queue().partitions() == 1 ? view : view.put("partition", part.number());
     }

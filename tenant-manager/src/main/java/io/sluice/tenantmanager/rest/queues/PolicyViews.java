@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Policies as the admin API shows them. */
+/** Looks up the policies of queues, and adds them to the queues' JSON in the admin API. */
 final class PolicyViews {
     private PolicyViews() {}
 
-    /** By queue id. Nodes of an older format are not asked. */
+    /** Returns the policies by queue id. The map is empty if the cluster's format version has no policies. */
     static Future<Map<Long, PolicySpec>> find(
             ControlState state, DataShards shards, GroupRecord group, List<Long> queueIds) {
         return state.has(FormatFeature.POLICIES) && !queueIds.isEmpty()
@@ -29,12 +29,19 @@ final class PolicyViews {
                 : Future.succeededFuture(Map.of());
     }
 
-    /** A queue with its figures, its values in force, its policy, and the options that this changes. */
+    /**
+     * Returns a queue's JSON with its statistics, its effective values, its policy, and the options that the policy
+     * changes.
+     */
     static JsonObject queue(QueueRecord queue, Report stats, @Nullable PolicySpec policy) {
         return withPolicy(queue, policy, merged -> Views.withInForce(Views.queue(queue, stats), merged, stats));
     }
 
-    /** @param viewer gets the options that hold under the policy */
+    /**
+     * Adds the policy's name and the options that it changes to a view.
+     *
+     * @param viewer creates the view from the options that are effective under the policy
+     */
     static JsonObject withPolicy(
             QueueRecord queue, @Nullable PolicySpec policy, Function<QueueOptions, JsonObject> viewer) {
         QueueOptions own = queue.options();

@@ -31,7 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** The last hour and the bindings of a defined or temporary queue. */
+/**
+ * Handles the requests for the statistics of a queue's last hour, and for its bindings. The queue may be defined or
+ * temporary.
+ */
 public record QueueInsights(ControlState state, DataShards shards) {
     private static final int DEFAULT_LIMIT = 100;
     private static final long SECOND_MS = 1_000;
@@ -134,7 +137,7 @@ public record QueueInsights(ControlState state, DataShards shards) {
                 });
     }
 
-    /** @throws Declined while a shard's leader may not know the question */
+    /** @throws Declined if the format version is so old that a shard's leader may not support the query */
     private static void requireVersion(ControlState state) {
         if (!state.has(FormatFeature.QUEUE_INSIGHTS)) {
             throw Declined.invalid(

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/** Sends dead letters back, all or some, and drops those that nobody needs. */
+/** Handles the requests that start and stop a redrive of dead letters, and that discard selected messages. */
 public final class RedriveHandlers {
     private final ControlState state;
     private final ChangeResponder changes;

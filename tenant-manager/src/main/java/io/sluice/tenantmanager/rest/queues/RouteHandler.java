@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Tells which queues a message would reach. */
+/** Responds with the queues to which an exchange would route a message. It publishes nothing. */
 public record RouteHandler(ControlState state, AdmissionControl admission, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
     private static final int VISITS_PER_OPERATION = 20;

@@ -35,7 +35,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Exchanges, bindings and policies. Their names may hold any character, so they travel in bodies, not in paths. */
+/**
+ * Handles the requests that list and change exchanges, bindings and policies. Their names may contain any character, so
+ * they are sent in bodies, not in paths.
+ */
 public final class RoutingHandlers {
     private static final int DEFAULT_LIMIT = 100;
 
@@ -83,7 +86,7 @@ public final class RoutingHandlers {
                         new RoutingPage.Wanted(group.id(), kind.equals("bindings"), afterId, max));
     }
 
-    /** The views of the items. A delayed exchange tells how many messages it holds. */
+    /** Returns the JSON of the items. A delayed exchange also gets the number of its delayed messages. */
     private Future<List<JsonObject>> views(GroupRecord group, List<RoutingPage.Item> items) {
         List<JsonObject> views =
                 items.stream().map(item -> RoutingViews.of(item.decoded())).toList();
@@ -123,7 +126,7 @@ public final class RoutingHandlers {
         await(listed, request, group).onSuccess(body -> request.answer(200, () -> body));
     }
 
-    /** Adds the rates of the page's exchanges and of the built-in ones, once all leaders can tell them. */
+    /** Adds the rates of the page's exchanges and of the built-in ones, if the format version supports that query. */
     private Future<JsonObject> withRates(GroupRecord group, JsonObject page) {
         if (!state.has(FormatFeature.QUEUE_INSIGHTS)) {
             return Future.succeededFuture(page);

@@ -27,7 +27,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Deletes a subscription, with a grace period if it can have one, and undeletes it. */
+/**
+ * Handles the requests that delete and undelete a subscription. The deletion has a grace period where that is possible.
+ */
 record SubscriptionDeletion(ControlService control, ChangeResponder changes, Surveys surveys) {
 
     void delete(Request request) {
@@ -69,7 +71,10 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
         }
     }
 
-    /** For a subscription that was not found. A deletion could be final for one that has just been made. */
+    /**
+     * Refuses the request for a subscription that was not found. Running the deletion instead could permanently delete
+     * a subscription that has just been created.
+     */
     private void refuse(Request request, ControlCommand.DropSubscription drop) {
         if (request.dryRun()) {
             forGood(request, drop);
@@ -99,7 +104,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
             refuse(request, drop);
             return;
         } else if (found.stream().anyMatch(part -> part.nextId() == 0)) {
-            // The deletion would spare that partition, since it takes only subscriptions below the id.
+            // The deletion would skip that partition, since it deletes only subscriptions below the id.
             request.refuse(Problem.unavailable("a partition of the queue is being made or moved: try again"));
             return;
         }
@@ -131,7 +136,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                 });
     }
 
-    /** Why the subscription cannot be kept; empty if nothing speaks against it. */
+    /** Returns the reason why the subscription cannot be soft-deleted, or an empty string. */
     private static String obstacle(List<SubscriptionSurvey> found, List<SubscriptionSurvey> durable) {
         if (durable.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MAX_RUNS)) {
             return "it has too many messages that are delayed, or that others of its filter have yet to read";
@@ -167,7 +172,10 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
         return control.state().offboarding().items().of(tenant.id());
     }
 
-    /** Takes the last deletion of that name, and rather one with messages in the queue that lives. */
+    /**
+     * Undeletes the deletion with the request's id, or else the last one of that name. It prefers deletions from the
+     * current queue, and among them those that may have messages.
+     */
     void undelete(Request request) {
         TenantRecord tenant = request.tenant(control.state());
         String group = request.path("group");

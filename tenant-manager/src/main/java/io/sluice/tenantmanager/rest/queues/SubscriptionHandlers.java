@@ -18,7 +18,10 @@ import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Subscriptions of a topic. They are made by consumers, or with their queue. */
+/**
+ * Handles the requests that list, pause, purge and seek a queue's subscriptions, and that set their mode. Subscriptions
+ * are created elsewhere: by consumers, or with their queue.
+ */
 public final class SubscriptionHandlers {
 
     private static final int DEFAULT_LIMIT = 100;

@@ -29,10 +29,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Gives a temporary queue a grace period. It cannot be kept under its id, which the next queue of its name gets. So a
- * definition takes it over, and that one is deleted. A failure in between leaves a defined queue with all messages.
+ * Deletes a temporary queue with a grace period. Such a queue cannot be soft-deleted under its id, because the next
+ * queue of its name gets the same id. So it is first turned into a defined queue, which is then soft-deleted. A failure
+ * in between leaves a defined queue with all messages.
  *
- * @param forGood deletes a temporary queue that is not kept
+ * @param forGood deletes a temporary queue permanently
  */
 public record TemporaryQueueDeletion(
         ControlService control, ChangeResponder changes, DataShards shards, Consumer<Request> forGood) {
@@ -60,7 +61,10 @@ public record TemporaryQueueDeletion(
         }
     }
 
-    /** A client declares an empty queue again, and nobody else may read an exclusive one. */
+    /**
+     * Returns the queue's survey if it should get a grace period. An empty queue gets none, since a client can declare
+     * it again. Nor does an exclusive queue, which no other client may read, or the default dead-letter queue.
+     */
     private Future<Optional<QueueSurvey.Surveyed>> worthKeeping(GroupRecord group, String name) {
         return TemporaryQueueLookup.find(control.state(), shards, group, name)
                 .compose(row ->
@@ -113,7 +117,10 @@ public record TemporaryQueueDeletion(
                                         room ? Optional.empty() : Optional.of("the nodes lack the room to keep it")));
     }
 
-    /** The deletion must not overtake the definition on its way to the shard. */
+    /**
+     * Defines the queue, and soft-deletes it once its shard has confirmed that. The deletion must not reach the shard
+     * before the definition.
+     */
     private void defineAndRetire(Request request, ControlCommand.PutQueue define, ControlCommand retire) {
         changes.perform(request, ChangeOrder.definingTemporary(define), PerformOptions.UNREPORTED)
                 .onComplete(defined -> {

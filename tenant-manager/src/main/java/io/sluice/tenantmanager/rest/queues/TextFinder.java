@@ -7,8 +7,8 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Finds a text in any case. It takes linear time (Knuth, Morris and Pratt), since a tenant chooses both texts and pays
- * by the byte. Immutable.
+ * Searches for a text, ignoring case. It takes linear time (Knuth, Morris and Pratt), since a tenant chooses both texts
+ * and is charged by the byte. Immutable.
  */
 final class TextFinder {
     private static final int CHUNK_CHARS = 1_024;
@@ -30,7 +30,7 @@ final class TextFinder {
         return scan(0, text) == wanted.length;
     }
 
-    /** Reads UTF-8. Other bytes may surround the text. */
+    /** Returns whether the UTF-8 bytes contain the text. Bytes that are not valid UTF-8 may surround it. */
     boolean isIn(ByteBuffer bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
         ByteBuffer rest = bytes.duplicate();

@@ -42,7 +42,10 @@ public final class TraceHandlers {
                 .onFailure(request.ctx()::fail);
     }
 
-    /** A temporary queue is not in the control state, but may have events. */
+    /**
+     * Responds with the page, or with 404 if the queue is not defined and has no events. A temporary queue is not in
+     * the control state, but may have events.
+     */
     private static void answer(Request request, GroupRecord group, JsonObject page) {
         String queue = request.path("queue");
         if (page.getJsonArray("events").isEmpty() && group.queues().get(queue) == null) {
@@ -86,7 +89,7 @@ public final class TraceHandlers {
         return address.substring(address.indexOf('/') + 1);
     }
 
-    /** Keys and headers are the tenant's. */
+    /** Returns the event's JSON. An operator does not get the message's id and key, which are the tenant's data. */
     private static JsonObject view(JsonObject event, boolean forOperator) {
         if (forOperator) {
             event.remove("id");

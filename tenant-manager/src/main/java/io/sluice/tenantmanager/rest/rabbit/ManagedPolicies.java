@@ -19,7 +19,9 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 
-/** The policies of a vhost in RabbitMQ's JSON. Changes are checked and recorded as those of the admin API. */
+/**
+ * Serves a vhost's policies in RabbitMQ's management API. Changes are checked and audited like those of the admin API.
+ */
 record ManagedPolicies(DataShards shards, ChangeResponder changes) {
 
     Future<?> list(ManagementCall call) {

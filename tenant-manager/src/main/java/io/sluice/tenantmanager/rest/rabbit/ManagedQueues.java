@@ -25,9 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds defined and temporary queues, and asks their shards for figures and policies. */
+/**
+ * Serves the queue routes of RabbitMQ's management API. It finds defined and temporary queues, and queries their shards
+ * for statistics and policies.
+ */
 record ManagedQueues(DataShards shards, Admission admission) {
-    /** Each question holds up its shard for a moment. */
+    /** The maximum number of queues in one query, since each query blocks its shard briefly. */
     private static final int AT_ONCE = 100;
 
     private static final int SEARCHED_PER_OPERATION = 10;
@@ -105,7 +108,10 @@ record ManagedQueues(DataShards shards, Admission admission) {
         });
     }
 
-    /** Encodes a few queues at a time, since trees of JSON take many times the heap. Returns how many the body has. */
+    /**
+     * Appends the queues to the body, and returns the number of queues in it. It encodes a batch at a time, since a
+     * JSON tree needs many times the heap of its text.
+     */
     private Future<Integer> write(ManagementCall call, List<RabbitQueue> rest, Buffer body, int writtenCount) {
         if (rest.isEmpty()) {
             return Future.succeededFuture(writtenCount);
@@ -126,7 +132,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
                 .compose(count -> write(call, rest.subList(some.size(), rest.size()), body, count));
     }
 
-    /** Of queues in one group. Those that its shard does not know are left out. */
+    /** Returns the JSON of queues of one group. Queues that the group's shard does not have are left out. */
     private Future<Stream<JsonObject>> views(ManagementCall call, List<RabbitQueue> queues) {
         GroupRecord group = queues.get(0).group();
         List<Long> ids = queues.stream().map(RabbitQueue::id).toList();
@@ -146,7 +152,10 @@ record ManagedQueues(DataShards shards, Admission admission) {
                                         policies.result().get(queue.id())))));
     }
 
-    /** A queue that is getting more partitions must not seem to be gone. */
+    /**
+     * Returns the summed statistics of a queue's partitions. If one of several is missing, the request fails with 503,
+     * because a queue that is getting more partitions must not appear deleted.
+     */
     private static Optional<QueueReports.Report> sum(List<QueuePart> parts, Map<Long, QueueReports.Report> found) {
         Optional<QueueReports.Report> sum = PartitionStats.allOf(parts, found).map(PartitionSums::of);
         if (sum.isEmpty() && parts.size() > 1) {

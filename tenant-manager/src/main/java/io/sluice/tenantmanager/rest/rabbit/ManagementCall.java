@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** One request of a tenant to the management API. */
+/** One request of a tenant to RabbitMQ's management API, with the lookups that its handlers share. */
 record ManagementCall(Request request, TenantRecord tenant, ControlState state) {
 
     static ManagementCall of(Request request, ControlState state) {
@@ -28,7 +28,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         return new ManagementCall(request, tenant, state);
     }
 
-    /** The group of the vhost in the path. */
+    /** Returns the queue group of the vhost in the path. */
     GroupRecord group() {
         String vhost = request.path("vhost");
         String name = RabbitServer.groupOf(vhost, tenant.name());
@@ -40,7 +40,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         return group;
     }
 
-    /** All groups, unless the path names a vhost. */
+    /** Returns the group of the vhost in the path, or all ready groups if the path has no vhost. */
     List<GroupRecord> groups() {
         return request.ctx().pathParam("vhost") != null
                 ? List.of(group())
@@ -54,7 +54,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
                 request.ctx().pathParam("vhost"), RabbitServer.vhostOf(group.name(), tenant.name()));
     }
 
-    /** The queue or policy in the path. */
+    /** Returns the name of the queue or policy in the path. */
     String name() {
         return request.path("name");
     }
@@ -63,7 +63,10 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         return Declined.notFound("there is no " + kind + " '" + name() + "' in vhost '" + request.path("vhost") + "'");
     }
 
-    /** A silent shard fails the whole request: an autoscaler would take missing figures for an empty queue. */
+    /**
+     * Waits for a shard's response. A failure or timeout fails the whole request, because an autoscaler would mistake
+     * missing statistics for an empty queue.
+     */
     <T> Future<T> await(GroupRecord group, Future<T> answer) {
         return answer.timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
                 .recover(failure -> Future.failedFuture(

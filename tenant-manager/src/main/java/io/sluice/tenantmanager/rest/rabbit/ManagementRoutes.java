@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The routes under {@code /api/}. Logins, charges and errors are those of the admin API. Safe for any thread. */
+/**
+ * Adds the routes of RabbitMQ's management API under {@code /api/}. Authentication, charges and errors are those of the
+ * admin API. Safe for any thread.
+ */
 public final class ManagementRoutes {
     private static final String ALL = "/api/*";
     private static final String POLICY = "/api/policies/:vhost/:name";
@@ -40,7 +43,11 @@ public final class ManagementRoutes {
         this.policies = new ManagedPolicies(parts.shards(), new ChangeResponder(changes));
     }
 
-    /** @param beforeBody as for the admin API, whose router this is */
+    /**
+     * Adds the routes to the router of the admin API.
+     *
+     * @param beforeBody the same handlers as for the admin API
+     */
     public Router addTo(Router router, List<Handler<RoutingContext>> beforeBody, int maxBodyBytes) {
         router.route(ALL).handler(ManagementRoutes::prepare);
         beforeBody.forEach(router.route(ALL)::handler);
@@ -63,7 +70,8 @@ public final class ManagementRoutes {
     }
 
     private static void prepare(RoutingContext ctx) {
-        // RabbitMQ reads every body as JSON. The decoder of forms would also take memory that nobody pays for.
+        // RabbitMQ reads every body as JSON. The decoder of forms would also allocate memory that is charged to no
+        // tenant.
         ctx.request().headers().set("Content-Type", "application/json");
         // .NET sends its password only after this challenge.
         ctx.addHeadersEndHandler(end -> {

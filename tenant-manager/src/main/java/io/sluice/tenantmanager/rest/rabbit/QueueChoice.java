@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * The queues that the query of a list asks for.
+ * The name filter and the page that a request for RabbitMQ's queue list selects.
  *
- * @param page from 1 on; 0 for a plain array of all queues
- * @param stepsPerChar what the filter costs at most
+ * @param page the page's number, starting at 1; 0 for a plain array of all queues
+ * @param stepsPerChar the filter's maximum number of matching steps for each character of a name
  */
 record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPerChar) {
     private static final long MAX_STEPS = 50_000_000;
     private static final int USUAL_PAGE_SIZE = 100;
     private static final int MAX_PAGE_SIZE = 500;
 
-    /** As in RabbitMQ, only pages are filtered. */
+    /** Reads the request's parameters. As in RabbitMQ, the name filter applies only if a page is requested. */
     static QueueChoice of(Request request) {
         if (request.parameter("page") == null) {
             return new QueueChoice(0, 0, name -> true, 0);
@@ -48,7 +48,10 @@ record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPe
         return (int) number;
     }
 
-    /** What {@link #matches} costs at most. A search that would hold a thread for long is refused. */
+    /**
+     * Returns the maximum number of steps that {@link #matches} takes. Refuses a search that would block a thread for
+     * long.
+     */
     long steps(List<RabbitQueue> all) {
         long steps = stepsPerChar
                 * all.stream().mapToLong(queue -> queue.name().length()).sum();
@@ -82,7 +85,7 @@ record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPe
         return (matchCount + pageSize - 1) / pageSize;
     }
 
-    /** The text of the answer up to its first queue. */
+    /** Returns the JSON text of the response up to its first queue. */
     String opening(int totalCount, int matchCount) {
         if (page == 0) {
             return "[";

@@ -23,13 +23,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the field {@code assume} of a dry run. */
+/** Reads the field {@code assume} of a dry run, which lists other changes that the dry run treats as already made. */
 public final class AssumptionBodies {
     private static final String FIELD = "assume";
 
     private AssumptionBodies() {}
 
-    /** @param tenant null if it does not exist yet. @throws Declined if the field is invalid */
+    /**
+     * @param tenant null if it does not exist yet
+     * @throws Declined if the field is invalid
+     */
     public static Assumption read(Request request, ControlState state, @Nullable TenantRecord tenant) {
         JsonObject body = request.body().getJsonObject(FIELD);
         if (body != null && !request.dryRun()) {

@@ -10,12 +10,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sends a request.
+ * The authenticated sender of a request: an operator or a tenant.
  *
- * @param tenant the tenant's key that was shown; null for an operator
- * @param role null for a tenant
- * @param name of an operator, as in the audit log; or of the holder of a JWT
- * @param permissions of the holder of a JWT in the tenant
+ * @param tenant the principal of the tenant's API key or JWT; null for an operator
+ * @param role the operator's role; null for a tenant
+ * @param name the operator's name as in the audit log, or the subject of a JWT
+ * @param permissions the permissions that a JWT has in the tenant
  */
 public record Caller(@Nullable Principal tenant, @Nullable OperatorRole role, String name, List<String> permissions) {
     public static final Caller OPERATOR = operator(Requester.ADMIN, OperatorRole.ADMIN);
@@ -32,7 +32,7 @@ public record Caller(@Nullable Principal tenant, @Nullable OperatorRole role, St
         return new Caller(granted.principal(), null, granted.principal().subject(), permissions);
     }
 
-    /** The caller that {@code Access} found. */
+    /** Returns the caller that {@code Access} has authenticated. */
     public static Caller of(RoutingContext ctx) {
         return Objects.requireNonNull(ctx.get(KEY), "the request passed no Access");
     }

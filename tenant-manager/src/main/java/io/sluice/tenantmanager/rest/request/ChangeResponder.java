@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes requests through {@link ChangeRequests}, and answers once their change is in force, or after a while. */
+/**
+ * Performs a request's change through {@link ChangeRequests}, and sends the HTTP response. It responds once the data
+ * shards have confirmed the change, or with 202 if they take too long.
+ */
 public final class ChangeResponder {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeResponder.class);
 
@@ -62,14 +65,17 @@ public final class ChangeResponder {
     }
 
     /**
-     * Performs the command, or tells what it would do where the request is a dry run, and answers the view of the
-     * outcome.
+     * Performs the command, and responds with the view of its result. A dry run responds with what the command would
+     * do.
      */
     public void run(Request request, ControlCommand command, Function<Done, JsonObject> view) {
         run(request, command, view, done -> null);
     }
 
-    /** @param flaw why it did not come about after all, once nothing is open any more, or null */
+    /**
+     * @param flaw called once the shards have confirmed the change; returns an error if the change had no effect after
+     *     all, and otherwise null
+     */
     public void run(
             Request request,
             ControlCommand command,
@@ -90,7 +96,7 @@ public final class ChangeResponder {
         });
     }
 
-    /** Answers a request that repeats what is in force, and so needs no command. */
+    /** Responds to a request that repeats the current state, and so needs no command. */
     public void unchanged(Request request, int status, JsonObject view) {
         Done nothing = new Done(false, null, List.of(), List.of(), 0);
         if (request.dryRun()) {
@@ -101,7 +107,10 @@ public final class ChangeResponder {
         }
     }
 
-    /** For a change whose success must mean that it is in force. It always waits, and answers 503 in place of 202. */
+    /**
+     * Performs a command whose success must mean that it is effective. It always waits for the shards, and responds
+     * with 503 in place of 202.
+     */
     public void runToTheEnd(Request request, ControlCommand command, Function<Done, JsonObject> view) {
         then(request, ChangeOrder.of(command), ChangeRequests.CONFIRM_WAIT_MS, outcome -> {
             Done done = (Done) outcome.result();
@@ -114,12 +123,16 @@ public final class ChangeResponder {
         });
     }
 
-    /** For a change in shards, whose answer is known. */
+    /** Performs a change in the data shards, and responds with the given JSON. */
     public void run(Request request, ChangeOrder order, JsonObject answer) {
         then(request, order, outcome -> request.answer(200, told(answer, outcome)));
     }
 
-    /** Answers a refusal, a failure and a dry run itself. @param made goes on after the change */
+    /**
+     * Performs the change. It responds only to a refusal, a failure or a dry run.
+     *
+     * @param made continues after the change, and sends the response
+     */
     public void then(Request request, ChangeOrder order, Consumer<Outcome> made) {
         then(request, order, request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS, made);
     }
@@ -168,12 +181,15 @@ public final class ChangeResponder {
                 assumed);
     }
 
-    /** For one step of a request, under other terms than it names. Answers nothing. */
+    /** Performs one step of a request, with other options than the request's own. Sends no response. */
     public Future<Outcome> perform(Request request, ChangeOrder order, PerformOptions terms) {
         return changes.perform(order, request.requester(), terms);
     }
 
-    /** Adds the consequences of a change to its answer. */
+    /**
+     * Adds to the response the change's consequences, the items in use that it affected, and the nodes that have not
+     * confirmed it.
+     */
     public static JsonObject told(JsonObject answer, Outcome outcome) {
         if (!outcome.unconfirmedNodes().isEmpty()) {
             answer.put("nodesNotReached", new JsonArray(outcome.unconfirmedNodes()));
@@ -222,7 +238,7 @@ public final class ChangeResponder {
         request.answer(202, () -> body.get().put("status", "pending").put("see", see));
     }
 
-    /** Answers what went wrong behind the interface. */
+    /** Responds to a change that failed with an exception. */
     private static void failed(Request request, Throwable failure) {
         Problem problem = Problem.of(failure);
         if (problem.status() == 500) {
@@ -233,13 +249,13 @@ public final class ChangeResponder {
                     failure);
         }
         GeneratedSecrets secrets = GeneratedSecrets.of(request);
-        // For a repetition, "nothing was changed" would be true only of this attempt.
+        // For a retry, "nothing was changed" would be true only of this attempt.
         boolean saysNothingChanged = request.caller().isOperator() && failure instanceof NotLeaderException;
         if (secrets != null && problem.status() == 503 && (secrets.mayBeRepetition() || !saysNothingChanged)) {
             secrets.refuseAsUnknown();
             return;
         }
-        // Names of nodes and the like are not for tenants.
+        // Tenants must not see internals such as the names of nodes.
         request.refuse(
                 request.caller().isOperator() || problem.status() != 503
                         ? problem

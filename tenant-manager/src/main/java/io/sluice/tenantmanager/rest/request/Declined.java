@@ -1,6 +1,6 @@
 package io.sluice.tenantmanager.rest.request;
 
-/** Ends a handler, or a chain of futures, with a problem as the answer; see {@link Request#fail}. */
+/** Ends a handler or a chain of futures with a {@link Problem} as the response; see {@link Request#fail}. */
 public final class Declined extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -69,7 +69,7 @@ public final class GeneratedSecrets {
         return mayBeRepetition;
     }
 
-    /** Notes that the request ends its own credential at once, so that a repetition may be unable to log in. */
+    /** Records that the request invalidates its own credential at once, so that a retry may be unable to log in. */
     public void endsCredential() {
         endsCredential = true;
     }

@@ -20,11 +20,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the queue whose backlog grows, and the cause. It asks the shards only while somebody looks, and answers from
- * their last figures. Safe for any thread.
+ * Finds a queue whose backlog grows, and the cause. It queries the shards in the background, only when a finding is
+ * requested, and returns the result of the previous query. Safe for any thread.
  */
 public final class GrowingBacklogs {
-    /** A smaller or younger backlog is a burst. */
+    /** A backlog that is smaller than this, or younger than {@link #MIN_AGE_MS}, counts as a burst. */
     private static final int MIN_MESSAGES = 100;
 
     private static final long MIN_AGE_MS = 5_000;
@@ -45,7 +45,10 @@ public final class GrowingBacklogs {
         this.queues = queues;
     }
 
-    /** Why the queue's backlog grows, or null. Streams and state queues are meant to keep their messages. */
+    /**
+     * Returns why the queue's backlog grows, or null if it does not. Streams and state queues get null, since they are
+     * meant to retain messages.
+     */
     static @Nullable String cause(QueueRecord queue, @Nullable Report report) {
         if (report == null || queue.form() == GroupForm.STREAM || queue.form() == GroupForm.STATE) {
             return null;
@@ -86,7 +89,10 @@ public final class GrowingBacklogs {
                 : "Its consumers are too slow: add consumers, or make them faster.";
     }
 
-    /** The given finding, unless a backlog of these tenants grows and that matters more. */
+    /**
+     * Returns the finding for a growing backlog of these tenants. Returns the given finding if there is none, or if the
+     * given one is more important.
+     */
     public Finding orGrowing(Finding found, List<TenantSample> tenants) {
         if (found.kind().compareTo(Finding.Kind.BACKLOG_GROWS) < 0) {
             return found;

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Limit rules as JSON. Reading checks what the schema cannot say. */
+/** Converts a tenant's limit rules from and to JSON. It also checks what the schema cannot express. */
 public final class LimitRuleBodies {
     public static final String FIELD = "limitRules";
 
@@ -50,7 +50,10 @@ public final class LimitRuleBodies {
         return rule.isTemporary() ? json.put("until", Views.time(rule.untilMs())) : json;
     }
 
-    /** The rules of a tenant's PUT. Null if it changes none, so that the request works in older formats. */
+    /**
+     * Returns the rules in the body of a tenant's PUT. Returns null if it neither sets nor removes rules, so that the
+     * request works in older format versions.
+     */
     public static @Nullable List<LimitRule> declared(JsonObject body, @Nullable TenantRecord before, boolean exact) {
         List<LimitRule> rules = patch("", body, false).set();
         boolean removes = (exact || body.containsKey(FIELD))
@@ -59,7 +62,7 @@ public final class LimitRuleBodies {
         return rules.isEmpty() && !removes ? null : rules;
     }
 
-    /** Whether the body lists the rules that the tenant has. Those that have ended do not count. */
+    /** Returns whether the body lists exactly the tenant's current rules. Expired rules are ignored. */
     public static boolean repeats(JsonObject body, TenantRecord tenant, long nowMs) {
         return running(patch("", body, false).set(), nowMs)
                 .equals(running(tenant.limits().allRules(), nowMs));

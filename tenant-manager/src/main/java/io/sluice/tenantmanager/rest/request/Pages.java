@@ -8,13 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Lists a page at a time. */
+/** Returns one page of a sorted map as JSON, according to the request's cursor and {@code limit}. */
 public final class Pages {
     private static final int DEFAULT_LIMIT = 100;
 
     private Pages() {}
 
-    /** {@code {"<name>":[…],"next":…}}; {@code next} is null on the last page. */
+    /**
+     * Returns the items whose names follow the parameter {@code after}, as {@code {"<name>":[…],"next":…}}. On the last
+     * page, {@code next} is null.
+     */
     public static <T> JsonObject byName(
             Request request, String name, SortedMap<String, T> items, Function<T, JsonObject> view) {
         String after = request.parameter("after");
@@ -22,7 +25,7 @@ public final class Pages {
         return page(request, name, after == null ? all : all.tailMap(after, false), view);
     }
 
-    /** The newest first. */
+    /** Returns the items whose numbers are below the parameter {@code before}, newest first. */
     public static <T> JsonObject bySequence(
             Request request, String name, NavigableMap<Long, T> items, Function<T, JsonObject> view) {
         long before = request.longParameter("before", Long.MAX_VALUE);

@@ -13,9 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a queue with partitions: its sums, a row for each partition, and a hot one. */
+/**
+ * Builds the JSON of a partitioned queue: its summed statistics, a row for each partition, and the hot partition if
+ * there is one.
+ */
 public final class PartitionViews {
-    /** A partition is hot if it has more than so many times the mean of the others. */
+    /** A partition is hot if its backlog or its incoming rate exceeds the mean of the others by this factor. */
     private static final int HOT_RATIO = 3;
 
     private static final int MIN_HOT_PER_SECOND = 10;
@@ -36,7 +39,10 @@ public final class PartitionViews {
 
     private PartitionViews() {}
 
-    /** @param found by queue id, of the partitions that answered @param options with those of its policy */
+    /**
+     * @param found the reports of the partitions that responded, by queue id
+     * @param options the queue's options, including those from its policy
+     */
     public static JsonObject queue(List<QueuePart> parts, Map<Long, Report> found, QueueOptions options) {
         QueueRecord first = parts.get(0).queue();
         JsonObject view = Views.withInForce(Views.queue(first), options, found.get(first.id()));
@@ -49,7 +55,7 @@ public final class PartitionViews {
         }));
     }
 
-    /** Adds the sums to a view, or else marks it as incomplete. */
+    /** Adds the summed statistics to a view, or marks it as incomplete if a partition's report is missing. */
     static JsonObject sums(JsonObject view, List<QueuePart> parts, Map<Long, Report> found) {
         List<Report> reports = PartitionStats.allOf(parts, found).orElse(null);
         if (reports == null) {
@@ -57,7 +63,8 @@ public final class PartitionViews {
         }
         QueueRecord queue = parts.get(0).queue();
         Views.figures(view, queue, PartitionSums.of(reports));
-        // After growth, the old partitions of a stream have more messages for a long time.
+        // Only work queues and topics compare backlogs: after partitions are added to a stream, its old ones have more
+        // messages for a long time.
         if (queue.form() == GroupForm.WORK || queue.form() == GroupForm.TOPIC) {
             markHot(
                     view,

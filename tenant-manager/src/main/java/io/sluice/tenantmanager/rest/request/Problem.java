@@ -9,14 +9,14 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.TimeoutException;
 
 /**
- * An error as problem details (RFC 9457).
+ * An error response of the admin API, in the format of problem details (RFC 9457).
  *
- * @param code stable name of the reason
- * @param field where in the request, or empty
+ * @param code the stable name of the reason
+ * @param field the request's field or parameter that is wrong, or empty
  * @param detail what is wrong and what to do about it
  */
 public record Problem(int status, String code, String title, String field, String detail) {
-    /** What Vert.x can't decode, in the path as it looks for a route, in the query later. */
+    /** The error for a percent escape that Vert.x cannot decode, in the path or in the query. */
     public static final Problem BROKEN_ESCAPE =
             invalid("", "the path or the query has a % that two hexadecimal digits do not follow");
 
@@ -56,7 +56,7 @@ public record Problem(int status, String code, String title, String field, Strin
         };
     }
 
-    /** What went wrong behind the interface; what is not expected there says nothing of the inside. */
+    /** Returns the error for an exception. An unexpected exception gets a 500 that reveals no internals. */
     public static Problem of(Throwable failure) {
         if (failure instanceof NotLeaderException notLeader) {
             String leader = notLeader.leader();

@@ -23,7 +23,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Queues with their figures: those of a tenant a page at a time, or the best matches among all tenants. */
+/**
+ * Lists defined and temporary queues with their statistics: one tenant's queues a page at a time, or the best matches
+ * of a search among all tenants.
+ */
 public final class QueueList {
     private static final int DEFAULT_LIMIT = 100;
     private static final int PARTITIONS_PER_OPERATION = 10;
@@ -118,7 +121,7 @@ public final class QueueList {
                 && (request.parameter("local") == null ? otherwise : request.isTrue("local"));
     }
 
-    /** Most tenants have none, and their groups need not be asked. */
+    /** Returns whether the tenant may have temporary queues. Most tenants have none, so their groups need no query. */
     private boolean mayHaveLocal(TenantRecord tenant) {
         return !state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
                 || shards.census(tenant.id())
@@ -135,7 +138,10 @@ public final class QueueList {
                 .onFailure(request.ctx()::fail);
     }
 
-    /** A queue is found by its name, and by the name that a client gave it. */
+    /**
+     * Returns the filter for the parameter {@code find}. It matches a queue's name or its alias, which is the name that
+     * a client gave it.
+     */
     private static Predicate<QueuePath> matcher(Request request, boolean withTenant) {
         String find = request.parameter("find", "").toLowerCase(Locale.ROOT);
         return place -> {
@@ -146,7 +152,10 @@ public final class QueueList {
         };
     }
 
-    /** The rows of the tenant's defined queues, and of its first local ones, with what alarms need. */
+    /**
+     * Returns the rows of the tenant's defined queues and of its first temporary queues, with the extra fields that
+     * alerts need.
+     */
     public Future<Map<QueuePath, JsonObject>> rows(Request request, TenantRecord tenant, int maxLocal) {
         TemporaryQueueWalk walk = new TemporaryQueueWalk(shards, place -> true, maxLocal);
         if (wantsLocal(request, true) && mayHaveLocal(tenant)) {
@@ -173,7 +182,7 @@ public final class QueueList {
         return row;
     }
 
-    /** The rows of those among the tenant's first queues whose backlog grows. */
+    /** Returns the rows of the queues whose backlog grows, among the tenant's first {@code maxCount} defined queues. */
     Future<List<JsonObject>> growing(TenantRecord tenant, int maxCount) {
         List<QueuePath> places = defined(tenant).limit(maxCount).toList();
         return figures(places)
@@ -183,7 +192,10 @@ public final class QueueList {
                         .toList());
     }
 
-    /** Each queue is looked up, as for a request for it alone; the first one is paid for by the request. */
+    /**
+     * Charges a tenant one operation for each further queue, as a request for that queue alone would cost. The
+     * request's own charge covers the first queue.
+     */
     public void charge(Caller caller, int furtherQueues) {
         Principal key = caller.tenant();
         if (key != null && furtherQueues > 0) {
@@ -191,7 +203,10 @@ public final class QueueList {
         }
     }
 
-    /** Does not wait a second time for a shard that has not answered. */
+    /**
+     * Returns the queues' statistics. It skips the shards that have not responded to the walk, so as not to wait for
+     * them twice.
+     */
     private Future<Map<Long, Report>> figures(List<QueuePath> page, TemporaryQueueWalk walk) {
         return figures(
                 page.stream().filter(place -> !walk.isSilent(place.group())).toList());
@@ -247,7 +262,7 @@ public final class QueueList {
                 .flatMap(group -> group.queues().values().stream().map(queue -> new QueuePath(tenant, group, queue)));
     }
 
-    /** In the order of the list: by group, then by queue. */
+    /** Returns whether the queue follows the address in the order of the list: by group, then by queue. */
     private static boolean isAfter(QueuePath place, String address) {
         int slash = address.indexOf('/');
         int byGroup = place.group().name().compareTo(address.substring(0, slash));

@@ -13,20 +13,24 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.Collections;
 import java.util.List;
 
-/** A queue with its tenant and group, as a request's path names it. @param groupAddress may name a partition */
+/**
+ * A queue with its tenant and group, as a request's path names it.
+ *
+ * @param groupAddress the group's name in the path, which may name one partition
+ */
 public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue, String groupAddress) {
     QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
         this(tenant, group, queue, group.name());
     }
 
-    /** The partitions that the path means. */
+    /** Returns the partitions that the path addresses. */
     public List<QueuePart> parts() {
         return queue.partitions() == 1
                 ? List.of(new QueuePart(group, queue))
                 : tenant.parts(groupAddress, queue.name());
     }
 
-    /** @throws Declined if one of them does not exist */
+    /** @throws Declined if the tenant, the group or the queue does not exist */
     public static QueuePath find(ControlState state, Request request) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = request.group(tenant);
@@ -37,7 +41,10 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
         return new QueuePath(tenant, group, queue, request.path("group"));
     }
 
-    /** For looking at a temporary queue. Of its options, the record has only form and alias. */
+    /**
+     * Returns the path of a temporary queue, for reading only. Its record has no options other than queue type and
+     * alias.
+     */
     public static QueuePath ofLocal(TenantRecord tenant, GroupRecord group, LocalsPage.TemporaryQueueRow row) {
         GroupForm form = row.form().equals(GroupForm.TOPIC.label()) ? GroupForm.TOPIC : GroupForm.WORK;
         QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.FORM, form).with(QueueOption.ALIAS, row.alias());
@@ -46,7 +53,7 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
                 tenant, group, new QueueRecord(id, row.name(), options, Collections.emptySortedMap(), 0, true));
     }
 
-    /** As clients name it. */
+    /** Returns {@code GROUP/QUEUE}, the address that clients use. */
     public String address() {
         return groupAddress + "/" + queue.name();
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A request that passed the schema: its parameters, its body, its answer. */
+/** A request of the admin API. It gives handlers the caller, the parameters and the body, and sends the response. */
 public record Request(RoutingContext ctx) {
     private static final String WARNINGS = "warnings";
 
@@ -27,7 +27,7 @@ public record Request(RoutingContext ctx) {
         return new Requester(caller().tenant(), remoteAddress(), isTrue("force"), caller().name());
     }
 
-    /** A path parameter; the schema made sure of it. */
+    /** Returns a path parameter, which the route guarantees to exist. */
     public String path(String name) {
         String value = ctx.pathParam(name);
         if (value == null) {
@@ -36,7 +36,11 @@ public record Request(RoutingContext ctx) {
         return value;
     }
 
-    /** The tenant that the path names. @throws Declined if there is none */
+    /**
+     * Returns the tenant that the path names.
+     *
+     * @throws Declined if there is none
+     */
     public TenantRecord tenant(ControlState state) {
         String name = path("tenant");
         TenantRecord tenant = state.tenant(name);
@@ -46,7 +50,11 @@ public record Request(RoutingContext ctx) {
         return tenant;
     }
 
-    /** The group that the path names. @throws Declined if there is none */
+    /**
+     * Returns the queue group that the path names.
+     *
+     * @throws Declined if there is none
+     */
     public GroupRecord group(TenantRecord tenant) {
         GroupRecord group = tenant.group(path("group"));
         if (group == null) {
@@ -73,7 +81,7 @@ public record Request(RoutingContext ctx) {
         try {
             return value == null ? otherwise : Long.parseLong(value);
         } catch (NumberFormatException e) {
-            // To the schema, 1e3 is a whole number too, and none is too large.
+            // The schema also accepts 1e3 as a whole number, and has no maximum.
             throw Declined.invalid(name, "must be a whole number below 2^63, is " + value);
         }
     }
@@ -86,7 +94,7 @@ public record Request(RoutingContext ctx) {
         return isTrue("dryRun");
     }
 
-    /** Whether the client would rather not wait until the data shards confirmed (RFC 7240). */
+    /** Returns whether the client prefers not to wait for the confirmation of the data shards (RFC 7240). */
     boolean asynchronous() {
         String prefer = ctx.request().getHeader("Prefer");
         return prefer != null && prefer.contains("respond-async");
@@ -102,14 +110,17 @@ public record Request(RoutingContext ctx) {
                 : ctx.request().remoteAddress().hostAddress();
     }
 
-    /** What is answered may have changed elsewhere for so long; 0 for an answer of this moment. */
+    /**
+     * Sets the header {@code Age}, which states for how long this node's state may have been out of date. An age of 0
+     * sets no header.
+     */
     public void age(long ageMs) {
         if (ageMs > 0) {
             ctx.response().putHeader("Age", String.valueOf(ageMs / 1_000));
         }
     }
 
-    /** Runs what may take long, such as reading a body with thousands of queues, without blocking the event loop. */
+    /** Runs a long task on a worker thread, such as reading a body with thousands of queues. */
     public <T> Future<T> offLoop(Callable<T> task) {
         return ctx.vertx().executeBlocking(task, false);
     }
@@ -119,7 +130,10 @@ public record Request(RoutingContext ctx) {
         offLoop(Executors.callable(() -> handler.accept(this))).onFailure(this::fail);
     }
 
-    /** Builds the answer off the event loop. Completes once the client's socket has taken it, or is closed. */
+    /**
+     * Builds the response off the event loop, and sends it. Completes once the client's socket has taken it, or is
+     * closed.
+     */
     public Future<Void> answer(int status, Supplier<JsonObject> body) {
         return offLoop(() -> encoded(body.get())).onFailure(this::fail).compose(bytes -> answer(status, bytes));
     }
@@ -128,7 +142,7 @@ public record Request(RoutingContext ctx) {
         answer(status, encoded(body));
     }
 
-    /** Adds a sentence to the field {@code warnings} of the answer, also of a dry run. Call it before answering. */
+    /** Adds a sentence to the field {@code warnings} of the response, also in a dry run. Call it before responding. */
     public void warn(String warning) {
         ctx.put(WARNINGS, ctx.get(WARNINGS, new JsonArray()).add(warning));
     }
@@ -144,9 +158,12 @@ public record Request(RoutingContext ctx) {
         return body.toBuffer();
     }
 
-    /** For what holds nothing that a tenant must not see. */
+    /**
+     * Sends encoded JSON as it is. Shard numbers are not removed, so it must contain nothing that the caller may not
+     * see.
+     */
     public Future<Void> answer(int status, Buffer body) {
-        // A key that is shown once must not stay in a cache.
+        // A secret that is shown only once must not stay in a cache.
         ctx.response().putHeader("Cache-Control", "no-store");
         return Responses.end(ctx, status, "application/json", body);
     }
@@ -155,12 +172,12 @@ public record Request(RoutingContext ctx) {
         problem.send(ctx);
     }
 
-    /** Answers that the group's shard did not answer. */
+    /** Responds that the group's shard is unavailable. */
     public void shardFailed(GroupRecord group, Throwable failure) {
         refuse(Problem.of(requester().shardUnavailable(group, failure)));
     }
 
-    /** Answers with the problem of a {@link Declined}; the router handles any other failure. */
+    /** Responds with the problem of a {@link Declined}; the router handles any other failure. */
     public void fail(Throwable failure) {
         if (failure instanceof Declined declined) {
             refuse(declined.problem);

@@ -28,15 +28,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Request bodies, already checked against the schema, as commands; checks what the schema cannot say. Made for one
- * request.
+ * Converts request bodies that have passed the schema into the parts of control commands: limits, groups, queues and
+ * API keys. It also checks what the schema cannot express. Each instance serves one request.
  */
 public final class RequestReader {
     private final KeyMaterial material;
     private final Function<String, KeyMaterial.Made> generator;
     private final Map<String, String> keys = new TreeMap<>();
 
-    /** For a request whose response shows no secret. */
+    /** Creates a reader for a request whose response shows no secret. */
     public RequestReader(KeyMaterial material) {
         this.material = material;
         this.generator = name -> material.make();
@@ -47,7 +47,10 @@ public final class RequestReader {
         this.generator = name -> secrets.make(KeyMaterial.Kind.KEY, name);
     }
 
-    /** The secrets that were generated while reading, by name; to be shown for the keys that turn out to have them. */
+    /**
+     * Returns the secrets that were generated while reading, by the name of the API key. The response shows a secret
+     * only if the stored key has it.
+     */
     public Map<String, String> keys() {
         return keys;
     }
@@ -106,7 +109,7 @@ public final class RequestReader {
         return groups;
     }
 
-    /** @param version the format in force in the cluster */
+    /** @param version the cluster's effective format version */
     public GroupSpec group(String name, JsonObject body, String field, int version) {
         List<QueueSpec> queues = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -145,7 +148,10 @@ public final class RequestReader {
         return new QueueSpec(name, options, labels);
     }
 
-    /** As Java has it. The schema takes 5.0 for an integer. */
+    /**
+     * Converts an option's JSON value to a plain Java value. Numbers become longs, because the schema accepts 5.0 as an
+     * integer.
+     */
     private static Object plain(Object value) {
         return value instanceof Number number
                 ? (Object) number.longValue()

@@ -6,7 +6,9 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 
-/** Writes responses on the event loop of their connection, as the clients' listener demands. Safe for any thread. */
+/**
+ * Writes responses on the event loop of their connection, as the listener for clients requires. Safe for any thread.
+ */
 public final class Responses {
     private Responses() {}
 

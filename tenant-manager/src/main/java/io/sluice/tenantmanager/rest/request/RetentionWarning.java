@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a caller that gives a stream a {@code maxAgeMs} that its default {@code maxMessages} still holds. */
+/**
+ * Creates the warning for a request that gives a stream a {@code maxAgeMs} while the default {@code maxMessages} still
+ * applies.
+ */
 final class RetentionWarning {
     private static final int MAX_NAMED = 5;
 
@@ -42,7 +45,10 @@ final class RetentionWarning {
                 FormRules.STREAM_MESSAGES));
     }
 
-    /** A change of form counts, since it turns {@code ttlMs} into {@code maxAgeMs}. */
+    /**
+     * Returns whether the request sets an age limit and the default {@code maxMessages} remains. A change of queue type
+     * counts, since it turns {@code ttlMs} into {@code maxAgeMs}.
+     */
     private static boolean keepsDefault(@Nullable GroupRecord group, QueueSpec asked) {
         QueueRecord queue = group == null ? null : group.queues().get(asked.name());
         return queue != null

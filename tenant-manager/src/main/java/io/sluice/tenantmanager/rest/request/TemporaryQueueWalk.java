@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * One search among temporary queues, which only their shards know. It asks for one page at a time, since each question
- * holds up a shard for a moment.
+ * Searches the temporary queues of several groups, which are stored only in the groups' data shards. It requests one
+ * page at a time, since each query blocks a shard briefly.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -51,7 +51,7 @@ public final class TemporaryQueueWalk {
         }
     }
 
-    /** The first matches, in the order in which their groups were added. Never fails. */
+    /** Returns the first matches, in the order in which their groups were added. The future never fails. */
     Future<List<QueuePath>> run() {
         proceed();
         return done.future();
@@ -103,12 +103,15 @@ public final class TemporaryQueueWalk {
         return Set.copyOf(silent);
     }
 
-    /** Whether no match is missing among the first ones. */
+    /**
+     * Returns whether all queried shards responded and the search stayed below {@link #MAX_EXAMINED}, so that it
+     * skipped no match.
+     */
     boolean isComplete() {
         return silent.isEmpty() && examinedCount < MAX_EXAMINED;
     }
 
-    /** What the search costs a tenant. */
+    /** Returns the number of operations that a tenant is charged for the search. */
     int operationCount() {
         return askedCount + examinedCount / EXAMINED_PER_OPERATION;
     }

@@ -38,14 +38,19 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the interface shows; numeric ids and log indexes stay inside. */
+/**
+ * Converts tenants, groups, queues, API keys and other records to the JSON of the admin API. Internal ids and log
+ * indexes are left out.
+ */
 public final class Views {
     private static final double HUNDREDTHS = 100;
 
     /** Later options are shown only if set: a script that sends all options back must work during an upgrade. */
     private static final int ALWAYS_SHOWN_VERSION = 2;
 
-    /** A figure that the shard reports as 0 or 1, from format version 5 on. It is shown as {@code inForce}. */
+    /**
+     * A statistic that the shard reports as 0 or 1, from format version 5 on. It determines the field {@code inForce}.
+     */
     private static final String MADE_BEFORE_FORMAT_4 = "madeBeforeFormat4";
 
     private Views() {}
@@ -77,7 +82,10 @@ public final class Views {
         return withOwnership(view, tenant);
     }
 
-    /** Only texts that are set: a script that sends the answer back must work during an upgrade. */
+    /**
+     * Adds the owner and the contact only if they are set: a script that sends the response back must work during an
+     * upgrade.
+     */
     public static JsonObject withOwnership(JsonObject view, TenantRecord tenant) {
         if (!tenant.owner().isEmpty()) {
             view.put("owner", tenant.owner());
@@ -140,7 +148,10 @@ public final class Views {
         return figures(queue(queue), queue, stats);
     }
 
-    /** Adds what the options mean for this queue. They stay as they were set, so that a script can send them back. */
+    /**
+     * Adds the effective values of the options as {@code inForce}. The options themselves stay as they were set, so
+     * that a script can send them back.
+     */
     public static JsonObject withInForce(JsonObject view, QueueOptions options, @Nullable Report report) {
         Long old = report == null ? null : report.details().figures().get(MADE_BEFORE_FORMAT_4);
         if (old == null) {
@@ -163,7 +174,7 @@ public final class Views {
     static JsonObject figures(JsonObject queue, GroupForm form, Report report) {
         QueueDetails details = report.details();
         QueueStats stats = details.stats();
-        // The shard reports what waits in these.
+        // For these queue types, the shard's own statistics supply the waiting messages and their age.
         boolean retains = form == GroupForm.STREAM || form == GroupForm.STATE;
         queue.put("in", stats.accepted())
                 .put("out", stats.left())
@@ -297,7 +308,7 @@ public final class Views {
         return array;
     }
 
-    /** Takes out on which shards a tenant's groups are: that would tell something of its neighbours. */
+    /** Removes all shard numbers from a response, because they would reveal something about other tenants. */
     static void hidePlacement(JsonObject json) {
         // A message may have a header of that name, which is text.
         if (json.getValue("shard") instanceof Number) {

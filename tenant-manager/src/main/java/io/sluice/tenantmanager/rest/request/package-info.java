@@ -1,4 +1,4 @@
-/** What all handlers share: the request, its caller, and the views and problems that answer it. */
+/** The classes that all handlers share: the request, its caller, and the JSON views and errors of responses. */
 @NullMarked
 package io.sluice.tenantmanager.rest.request;
 

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists and changes the offers and links of a tenant. */
 public record ShareHandlers(ControlState state, ChangeResponder changes, DataShards shards, LinkList running) {
-    /** Every other tenant may make offers. One that is not listed can still be accepted. */
+    /**
+     * Limits the list of received offers, since every other tenant may make some. An offer that is not listed can still
+     * be accepted.
+     */
     private static final int MAX_RECEIVED = 1_000;
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
@@ -108,7 +111,7 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
         });
     }
 
-    /** Another request may have removed the item already. */
+    /** Returns a response with the item, or an empty one if another request has already removed the item. */
     private static JsonObject shown(String field, Optional<JsonObject> item) {
         return item.map(view -> JsonObject.of(field, view)).orElseGet(JsonObject::new);
     }
@@ -196,7 +199,10 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
         changes.run(request, remove, done -> new JsonObject());
     }
 
-    /** Only a message that the target has refused can be skipped, so a repeated request drops no other. */
+    /**
+     * Skips the message at which a link is stalled. Only a message that the target has refused can be skipped, so a
+     * retry drops no other message.
+     */
     private void skip(Request request) {
         TenantRecord reader = request.tenant(state);
         String name = linkName(request);

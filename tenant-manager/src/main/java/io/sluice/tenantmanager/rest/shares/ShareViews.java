@@ -14,10 +14,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Offers and links as JSON. The owner of an offer sees how far its link is, but nothing of the reader's queues or
- * limits.
+ * Converts offers and links to JSON. The owner of an offer sees the progress of its link, but nothing of the reader's
+ * queues or limits.
  *
- * @param statuses by link id
+ * @param statuses the statuses of the links, by link id
  */
 record ShareViews(ControlState state, Map<Long, LinkStatus> statuses) {
     JsonObject offer(long ownerId, Offer offer) {

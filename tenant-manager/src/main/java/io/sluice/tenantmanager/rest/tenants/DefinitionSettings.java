@@ -10,11 +10,14 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a tenant in its own definition. The definition may repeat them, but only operators change them. */
+/**
+ * Checks that a tenant's definition does not change its plan, limits or other settings. The definition may repeat them,
+ * but only operators may change them.
+ */
 final class DefinitionSettings {
     private DefinitionSettings() {}
 
-    /** Why the definition is refused, or null. */
+    /** Returns the error for a definition that changes a setting, or null. */
     static @Nullable Problem check(TenantRecord tenant, JsonObject body, LimitPatch limits, long nowMs) {
         String setting = changed(tenant, body, limits);
         if (setting != null) {

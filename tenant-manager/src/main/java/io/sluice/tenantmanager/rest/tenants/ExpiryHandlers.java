@@ -26,7 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reports, holds and releases the expiry of a tenant's messages, also as the tenant returns. */
+/**
+ * Handles the requests that report, pause and resume the expiry of a tenant's messages. A pause is called an expiry
+ * hold. This class also adds the report and an optional pause to the requests that resume or undelete a tenant.
+ */
 public final class ExpiryHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
@@ -46,7 +49,9 @@ public final class ExpiryHandlers {
         handlers.put("releaseExpiry", request -> change(request, false));
     }
 
-    /** Runs a command that lets a tenant in again, after the hold that the request asks for. */
+    /**
+     * Runs a command that resumes or undeletes a tenant. If the request has {@code holdExpiry}, it pauses expiry first.
+     */
     void letIn(
             Request request,
             @Nullable TenantRecord tenant,
@@ -81,7 +86,7 @@ public final class ExpiryHandlers {
         reports.report(scopes).onSuccess(report -> request.answer(200, report.toJson()));
     }
 
-    /** A hold answers with the state after it, and a release with the state before it. */
+    /** Pauses or resumes expiry. The response reports the state after a pause, or the state before a resumption. */
     private void change(Request request, boolean hold) {
         TenantRecord tenant = request.tenant(state);
         if (!isPossible(request)) {

@@ -79,7 +79,7 @@ public final class OffboardingHandlers {
             return;
         }
         long keepMs = purge ? 0 : request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
-        // The log decides whether it exists, since this replica may lag.
+        // The control log decides whether the tenant exists, since this replica may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
         counted.onSuccess(contents -> {
@@ -93,7 +93,10 @@ public final class OffboardingHandlers {
         });
     }
 
-    /** Returns the command for a tenant whose room is not checked. A chosen grace period still needs its terms. */
+    /**
+     * Returns the command for a deletion without a capacity check. A grace period that the operator has chosen still
+     * needs its {@link GraceTerms}.
+     */
     static RetireTenant unchecked(RetireTenant wanted, boolean chosen, boolean allowsTerms) {
         return chosen && allowsTerms
                 ? new RetireTenant(wanted.tenant(), wanted.keepMs(), wanted.contents(), new GraceTerms(true, 0), null)
@@ -192,7 +195,11 @@ public final class OffboardingHandlers {
                 .onSuccess(command -> changes.run(request, command, done -> deleted(tenant.name(), tenant, done)));
     }
 
-    /** The one deleted tenant that the request means. @throws Declined if there are none or several */
+    /**
+     * Returns the deleted tenant with the request's name and account.
+     *
+     * @throws Declined if there are none or several
+     */
     private DeletedTenant find(Request request) {
         String name = request.path("tenant");
         long account = request.longParameter("account", 0);

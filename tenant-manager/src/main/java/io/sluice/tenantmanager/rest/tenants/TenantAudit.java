@@ -10,7 +10,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Set;
 
-/** The part of the audit log that is about one tenant. */
+/**
+ * Lists the audit records about one tenant. The tenant's own API keys get only successful changes, without moves
+ * between shards.
+ */
 public final class TenantAudit {
     private static final int DEFAULT_LIMIT = 100;
     private static final Set<String> ABOUT_SHARDS = Set.of("move group", "call off move");
@@ -25,7 +28,7 @@ public final class TenantAudit {
         TenantRecord tenant = request.tenant(state);
         boolean operator = request.caller().isOperator();
         List<AuditRecord> records = state.audit().descendingMap().values().stream()
-                // Older ones are about an earlier tenant of this name.
+                // Older records are about an earlier tenant of this name.
                 .takeWhile(record -> record.timeMs() >= state.offboarding().namedSinceMs(tenant))
                 .filter(record -> !record.action().equals(OffboardingCommand.PurgeTenant.ACTION))
                 .filter(record -> record.isAbout(tenant.name()) && (operator || isForTenant(record)))
@@ -38,14 +41,17 @@ public final class TenantAudit {
                         .putNull("next"));
     }
 
-    /** A refusal may name shards, nodes or other plans. */
+    /**
+     * Returns whether a tenant may see the record. Refusals are hidden, because they may name shards, nodes or other
+     * plans.
+     */
     private static boolean isForTenant(AuditRecord record) {
         return record.result().equals("done") && !ABOUT_SHARDS.contains(record.action());
     }
 
     private static JsonObject view(AuditRecord record, boolean operator) {
         JsonObject view = Views.audit(record);
-        // Its gaps would tell how much other tenants change.
+        // Gaps in the sequence would reveal how many changes other tenants make.
         view.remove("sequence");
         return operator || record.byKey() ? view : view.put("from", "");
     }

@@ -21,11 +21,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A tenant's definition as a document without secrets and defaults, which {@code PUT ?exact=true} takes back. */
+/**
+ * Converts a tenant's definition to a document without secrets and defaults, which {@code PUT ?exact=true} accepts. It
+ * also completes and checks such documents.
+ */
 final class TenantDeclarations {
     private TenantDeclarations() {}
 
-    /** Keys that expire are left out: they would come back each time. Device keys are not declared either. */
+    /**
+     * Returns the tenant's document. It omits device keys, and API keys that expire, since applying the document would
+     * recreate those each time.
+     */
     static JsonObject of(TenantRecord tenant) {
         JsonObject json = new JsonObject().put("plan", tenant.plan());
         if (!tenant.displayName().isEmpty()) {
@@ -73,7 +79,10 @@ final class TenantDeclarations {
         return signing == null ? json : json.put("signing", JsonObject.of("group", signing.group()));
     }
 
-    /** The body with the defaults of the tenant's own settings. Owner, contact and compression have none: they stay. */
+    /**
+     * Returns the body with defaults for the tenant's missing settings. Owner, contact and compression get no default,
+     * so they stay unchanged.
+     */
     static JsonObject complete(JsonObject body) {
         return JsonObject.of("displayName", "", "plan", Plan.DEFAULT, "weight", 1, "limits", new JsonObject())
                 .mergeIn(body);
@@ -88,12 +97,12 @@ final class TenantDeclarations {
                         .toList();
     }
 
-    /** Whether the entry is that of a key that expires, as a GET returns it. */
+    /** Returns whether the entry describes an API key that expires, as a GET returns it. */
     static boolean isExpiring(JsonObject key) {
         return key.getValue("expires") != null;
     }
 
-    /** Whether the entry names the instant at which the key expires, in whichever time zone. */
+    /** Returns whether the entry names the instant at which the API key expires, in any time zone. */
     static boolean repeatsExpiry(JsonObject entry, Key key) {
         try {
             return OffsetDateTime.parse(String.valueOf(entry.getValue("expires")))
@@ -104,7 +113,10 @@ final class TenantDeclarations {
         }
     }
 
-    /** A signing key is sealed for a tenant that exists, so this request can only name one that was made before. */
+    /**
+     * Refuses a body that creates a signing key or changes a key's signing. A signing secret is encrypted for a tenant
+     * that already exists, so this request can only repeat an existing one.
+     */
     static void checkSigning(@Nullable TenantRecord before, JsonObject body) {
         JsonArray keys = body.getJsonArray("keys", new JsonArray());
         for (int i = 0; i < keys.size(); i++) {

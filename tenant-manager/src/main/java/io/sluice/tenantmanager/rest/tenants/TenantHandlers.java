@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tenants and what they use. */
+/** Handles the requests that read, create, change, suspend and resume a tenant, and that show its use of its limits. */
 public final class TenantHandlers {
     private static final List<Map.Entry<String, String>> OWN_ROUTES = List.of(
             Map.entry("suspended", "POST …/suspend or …/resume"),
@@ -85,7 +85,7 @@ public final class TenantHandlers {
         request.answer(200, full ? definition.mergeIn(parts(tenant)) : definition);
     }
 
-    /** What has routes of its own, in the form that they take. */
+    /** Returns the tenant's protection, logins and placement, in the format that their own routes accept. */
     private JsonObject parts(TenantRecord tenant) {
         JsonObject parts = new JsonObject();
         if (state.offboarding().isProtected(tenant)) {
@@ -133,7 +133,10 @@ public final class TenantHandlers {
                 .run(request, command, done -> onboarded(done, reader.keys()));
     }
 
-    /** The command names no setting and no unchanged key, so it cannot undo what an operator changes meanwhile. */
+    /**
+     * Applies a tenant's own definition. The command contains no setting and no unchanged API key, so it cannot undo an
+     * operator's concurrent change.
+     */
     public void putDefinition(Request request) {
         TenantRecord tenant = request.tenant(state);
         RequestReader reader = new RequestReader(material, new GeneratedSecrets(request, clusterKeys, material));
@@ -168,7 +171,10 @@ public final class TenantHandlers {
                 .run(request, command, done -> onboarded(done, reader.keys()));
     }
 
-    /** The entry of a key that has expired since it was read must not make one that stays. */
+    /**
+     * Returns the API keys that the body defines. An entry with {@code expires} never creates a key: if that key has
+     * expired since the document was read, it must not return as a permanent one.
+     */
     private static List<ControlCommand.KeySpec> keys(
             Request request, RequestReader reader, @Nullable TenantRecord tenant) {
         List<ControlCommand.KeySpec> specs = reader.keys(request.body());
@@ -194,11 +200,11 @@ public final class TenantHandlers {
         return wanted;
     }
 
-    /** These read-only fields look like settings, so whoever edits one expects an effect. */
+    /** Warns if the body edits a read-only field. These fields look like settings, so the caller expects an effect. */
     private void warnOfIgnoredEdits(Request request, @Nullable TenantRecord tenant) {
         JsonObject now = JsonObject.of("suspended", tenant != null && tenant.suspended(), "protected", false);
         if (tenant != null) {
-            // A tenant's key must not learn its placement by trying.
+            // A tenant must not be able to find out its placement from these warnings.
             boolean full = request.caller().isOperator();
             now.mergeIn(
                     full
@@ -213,7 +219,10 @@ public final class TenantHandlers {
         }
     }
 
-    /** An empty text changes nothing in an older format, so it need not be refused there. */
+    /**
+     * Returns the owner or the contact from the body. In an older format version an empty text becomes null, because it
+     * changes nothing there and need not be refused.
+     */
     private @Nullable String ownership(JsonObject body, String field) {
         return FormatFeature.TENANT_OWNERS.isIn(state.cluster().version())
                 ? body.getString(field)
@@ -224,7 +233,7 @@ public final class TenantHandlers {
         return present.equals(body.getString(field)) ? null : body.getString(field);
     }
 
-    /** Whether the key is new, gets other permissions, or does not have the supplied secret. */
+    /** Returns whether the API key is new, gets other permissions, or does not have the supplied secret. */
     private static boolean changes(TenantRecord tenant, ControlCommand.KeySpec spec) {
         Key known = tenant.keys().get(spec.name());
         return known == null
@@ -340,13 +349,16 @@ public final class TenantHandlers {
         return view;
     }
 
-    /** True if this request has created the key, or an earlier one that it repeats. */
+    /**
+     * Returns whether the API key has this secret. It does if this request, or an earlier attempt of it, has created
+     * the key.
+     */
     private static boolean hasSecret(@Nullable TenantRecord tenant, String name, String secret) {
         Key key = tenant == null ? null : tenant.keys().get(name);
         return key != null && key.hasSecret(KeyMaterial.of(secret).hash());
     }
 
-    /** Those of this node, unless it takes no clients. */
+    /** Adds the client endpoints of this node, or of another live node if this one accepts no clients. */
     private JsonObject withEndpoints(JsonObject view) {
         ClusterView.Node best = null;
         for (ClusterView.Node node : cluster.nodes()) {

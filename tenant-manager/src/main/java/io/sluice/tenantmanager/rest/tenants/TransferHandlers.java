@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Export and import of a tenant. The archive is streamed in one request. */
+/** Handles the requests that export and import a tenant. The archive is streamed in a single request. */
 public final class TransferHandlers {
     public static final String IMPORT = "importTenant";
     private static final Logger LOG = LoggerFactory.getLogger(TransferHandlers.class);

@@ -12,7 +12,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The body of a paused request, for a thread that may block. It reads the socket only while that thread waits. */
+/**
+ * Presents the body of a paused HTTP request as a blocking input stream. It reads the socket only while a thread waits
+ * for data.
+ */
 final class UploadStream extends InputStream {
     private static final int BATCH_BYTES = 64 << 10;
 

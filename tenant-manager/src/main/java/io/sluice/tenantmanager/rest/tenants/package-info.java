@@ -1,4 +1,4 @@
-/** Routes that make, change, export and delete tenants. */
+/** Routes that create, change, export and delete tenants. */
 @NullMarked
 package io.sluice.tenantmanager.rest.tenants;
 

@@ -6,12 +6,16 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The fields that the body of one request may have, at each level.
+ * Looks up the fields that a request's body may have, so that an error can suggest one for a misspelled field.
  *
  * @param description the OpenAPI document
  */
 record BodyFields(JsonObject description, String method, String path) {
-    /** @param keyword where the validator found a keyword; returns the fields of the schema that has it */
+    /**
+     * Returns the field names of the schema that contains a keyword.
+     *
+     * @param keyword the keyword's location, as the validator reports it
+     */
     Set<String> beside(String keyword) {
         JsonPointer schema =
                 JsonPointer.from(keyword.substring(keyword.indexOf('#') + 1)).parent();

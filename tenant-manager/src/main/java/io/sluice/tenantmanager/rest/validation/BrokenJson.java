@@ -7,7 +7,7 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import org.jspecify.annotations.Nullable;
 
-/** Says what keeps a body from being JSON, and where. */
+/** Describes the syntax error in a body that is not valid JSON, with its line and column. */
 final class BrokenJson {
     private static final String PROBLEM = "the body is not JSON";
 
@@ -26,7 +26,7 @@ final class BrokenJson {
 
     private static String describe(JsonProcessingException mistake) {
         JsonLocation place = mistake.getLocation();
-        // It would go on with the name of a Java class.
+        // The rest of that message names a Java class.
         String reason = mistake.getOriginalMessage().replaceAll(" \\(start marker at .*", "");
         // A long word without quotes may be a secret.
         reason = reason.replaceAll("token '[^']{12,}'", "token");

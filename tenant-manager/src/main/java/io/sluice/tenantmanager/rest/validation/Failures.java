@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers what the routes before the handlers refused, and what broke in a handler. */
+/** The router's failure handler. It turns validation failures and the exceptions of handlers into error responses. */
 public final class Failures implements Handler<RoutingContext> {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
     private static final Pattern PARTITION =
@@ -30,7 +30,7 @@ public final class Failures implements Handler<RoutingContext> {
     @Override
     public void handle(RoutingContext ctx) {
         if (ctx.failure() instanceof HttpClosedException) {
-            // The client is gone, in the middle of its request.
+            // The client has disconnected in the middle of its request.
             return;
         }
         if (ctx.response().headWritten()) {

@@ -9,7 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses query parameters that an operation does not have: a mistyped {@code dryRun} must not become the real thing.
+ * Refuses query parameters that the operation does not have, that are repeated, or that have spaces around their
+ * values. A mistyped {@code dryRun} must not make a real change.
  */
 public final class QueryCheck {
     private final Set<String> known = new TreeSet<>();
@@ -31,7 +32,7 @@ public final class QueryCheck {
             if (ctx.queryParams().getAll(name).size() > 1) {
                 return Problem.invalid(name, "parameter '" + name + "' is given more than once");
             }
-            // The schema reads " true" as JSON, in which blanks do not count.
+            // The validator reads " true" as JSON, so it would ignore the space.
             if (!String.valueOf(ctx.queryParams().get(name))
                     .strip()
                     .equals(ctx.queryParams().get(name))) {

@@ -6,14 +6,18 @@ import io.vertx.core.json.pointer.JsonPointer;
 import java.util.Set;
 
 /**
- * Turns the published schemas into those that check requests. The published ones leave room for later releases, since a
- * generated client fails on a response that its schema does not allow. A request gets no such room.
+ * Turns the published schemas into the stricter ones that validate requests. The published ones allow unknown fields
+ * and values, since a generated client would otherwise fail on a response of a later release. Requests must not have
+ * them.
  */
 public final class RequestSchemas {
     private static final String PROPERTIES = "properties";
     private static final String CHOICE = "oneOf";
     private static final String OTHER_FIELDS = "additionalProperties";
-    /** They choose a generator's types. The library would refuse 5.0 as an int64, which requests may send. */
+    /**
+     * These formats only choose a code generator's types. The library would refuse 5.0 as an int64, which requests may
+     * send.
+     */
     private static final Set<String> TYPE_HINTS = Set.of("int32", "int64", "double", "password");
 
     private RequestSchemas() {}
@@ -31,7 +35,7 @@ public final class RequestSchemas {
         return description;
     }
 
-    /** Follows references. */
+    /** Returns the schema after following its references. */
     static JsonObject resolved(JsonObject schema, JsonObject description) {
         String reference = schema.getString("$ref");
         return reference == null
@@ -40,8 +44,8 @@ public final class RequestSchemas {
     }
 
     /**
-     * Makes one list of fields from the parts of a schema, so that a refusal can name the field and suggest another. A
-     * later part repeats the type of a field that it narrows, and so replaces the earlier one.
+     * Merges the fields of a schema's {@code allOf} parts into one list, so that an error can name a field and suggest
+     * another. A later part repeats the type of a field that it narrows, and so replaces the earlier one.
      */
     private static void joinParts(JsonObject schema, JsonObject description) {
         schema.put(PROPERTIES, fields(schema, description)).put(OTHER_FIELDS, false);
@@ -88,7 +92,10 @@ public final class RequestSchemas {
         }
     }
 
-    /** Where null has an effect, its type is not published: a generated client would send it for an unset field. */
+    /**
+     * Lets the schema accept null. Where null has an effect, the published schema omits it, because a generated client
+     * would send it for an unset field.
+     */
     private static void acceptNull(JsonObject schema) {
         if (!schema.containsKey(CHOICE)) {
             JsonObject only = schema.copy();

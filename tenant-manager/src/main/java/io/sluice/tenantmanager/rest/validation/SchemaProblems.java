@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in words, and with the field's place, what a request violated in the OpenAPI description.
+ * Turns a violation of the OpenAPI description into an error that names the field and the rule.
  *
- * <p>The validator reports a violation once for each schema around it; the one that says most is the innermost, the
- * first that is not about a subschema. A field that violates its own schema is reported as an unknown one too, so only
- * a field that nothing else is said about is unknown.
+ * <p>The validator reports a violation once for each enclosing schema. This class uses the innermost report, which is
+ * the first one that is not about a subschema. The validator also reports a field that violates its own schema as
+ * unknown, so a field counts as unknown only if it has no other report.
  */
 final class SchemaProblems {
     private static final Set<String> AROUND = Set.of("properties", "$ref", "items", "oneOf");
@@ -34,7 +34,10 @@ final class SchemaProblems {
     private static final String CONNECTION_RULE = "must be a connection's id, 20 of 0-9 a-f";
     private static final String CLAIM_RULE = "must be NAME=VALUE";
 
-    /** For the fields whose pattern is not that of a name. The validator does not say which pattern has failed. */
+    /**
+     * The rules of the fields whose pattern is not that of a name. The validator does not report which pattern has
+     * failed.
+     */
     private static final Map<String, String> OTHER_RULES = Map.ofEntries(
             Map.entry("connection", CONNECTION_RULE),
             Map.entry("before", CONNECTION_RULE),
@@ -49,7 +52,7 @@ final class SchemaProblems {
 
     private static final String RATE_RULE =
             "must be a whole number, {\"rate\": …, \"burst\": …}, \"unlimited\" or null";
-    /** What stands in the place of a choice of schemas, by the schema that offers the choice. */
+    /** The error text for a value that matches no branch of a {@code oneOf}, by the location of that keyword. */
     private static final Map<String, String> CHOICES = Map.of(
             "/Rate/oneOf",
             RATE_RULE,
@@ -111,7 +114,10 @@ final class SchemaProblems {
         return problem(prefix, error, error, "");
     }
 
-    /** Within a choice "not an integer" says nothing: it may be any of the others. */
+    /**
+     * Returns whether the error is useful within a {@code oneOf}. A wrong type or enum value is not, since another
+     * branch may be meant.
+     */
     private static boolean saysMore(OutputUnit error) {
         return !keyword(error).equals("type") && !keyword(error).equals("enum");
     }
@@ -179,7 +185,7 @@ final class SchemaProblems {
         return at.substring(at.lastIndexOf('/') + 1);
     }
 
-    /** {@code #/groups/0/name} as {@code groups[0].name}. */
+    /** Converts the error's location, such as {@code #/groups/0/name}, to {@code groups[0].name}. */
     private static String field(String prefix, OutputUnit error) {
         StringBuilder field = new StringBuilder(prefix);
         String[] parts = String.valueOf(error.getInstanceLocation()).split("/", -1);

@@ -12,10 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the lists and maps that are null from the body of one operation, so that handlers see them as left out. They
- * may be null because a generated client sends any other list as an empty one, unasked. Where leaving something out
- * removes it, null is refused: it comes from a blank field in a file, and {@code apply --prune} relies on the refusal.
- * Safe for any thread.
+ * Removes null lists and maps from the body of one operation, so that handlers treat them as omitted. The schemas allow
+ * null because a generated client would otherwise send an unset list as an empty one. In requests where omitting an
+ * item deletes it, null is refused: it comes from a blank field in a file, and {@code apply --prune} relies on the
+ * refusal. Safe for any thread.
  */
 public final class UnsetCollections {
     private static final Set<String> OF_WHOLE_DOCUMENTS =
@@ -35,7 +35,11 @@ public final class UnsetCollections {
                 .queryJson(description);
     }
 
-    /** Call it after the body has passed its schema. @throws Declined if the request may have no null */
+    /**
+     * Removes the null collections. Call it after the body has passed its schema.
+     *
+     * @throws Declined if the request must not have a null collection
+     */
     public void removeFrom(Request request) {
         if (bodySchema instanceof JsonObject schema && !request.ctx().body().isEmpty()) {
             remove(request.body(), schema, "", wholeDocument || request.isTrue("exact"));

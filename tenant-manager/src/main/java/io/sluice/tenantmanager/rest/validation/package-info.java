@@ -1,4 +1,4 @@
-/** Explains why a request does not fit the description of the API. */
+/** Validates requests against the OpenAPI description, and explains the violations. */
 @NullMarked
 package io.sluice.tenantmanager.rest.validation;
 

@@ -25,7 +25,10 @@ final class AuditWriter {
 
     private static final int MAX_OPEN = 8;
 
-    /** Shards go on while the control log has no leader, so their changes do not wait long for it. */
+    /**
+     * The maximum wait for a record. Data shards keep working while the control log has no leader, so their changes
+     * must not wait long for it.
+     */
     private static final long WAIT_MS = 1_000;
 
     private final BiFunction<Note, Requester, Future<?>> log;
@@ -43,7 +46,7 @@ final class AuditWriter {
         this.log = log;
     }
 
-    /** Never fails: the change is made. */
+    /** Writes the record. The future never fails, because the change has already been made. */
     Future<?> write(Note note, Requester requester) {
         Writer writer = new Writer(note.target().split(":", 2)[0], requester.auditName());
         return begin(writer, note)
@@ -80,7 +83,7 @@ final class AuditWriter {
         return false;
     }
 
-    /** Returns the record that takes the free place, if any. */
+    /** Ends one write, and returns the merged record to write next, if any. */
     private synchronized @Nullable Note end(Writer writer) {
         Open own = Objects.requireNonNull(open.get(writer));
         Note first = own.merged;

@@ -24,7 +24,10 @@ public sealed interface ChangeOrder {
         return new Logged(command, null, false);
     }
 
-    /** Defines a temporary queue with the options that it has. That sets no route, and harms no other queue. */
+    /**
+     * Returns the order that defines a temporary queue with its current options. That sets no route, and affects no
+     * other queue.
+     */
     static ChangeOrder definingTemporary(ControlCommand.PutQueue local) {
         return new Logged(local, null, true);
     }
@@ -32,8 +35,9 @@ public sealed interface ChangeOrder {
     /**
      * A change that the control log decides and records.
      *
-     * @param atShards what follows once it is logged; null if the control shard's own tasks do all
-     * @param restates see {@link #definingTemporary}
+     * @param atShards the work in the data shards after the command is logged; null if the control shard's tasks do all
+     *     of it
+     * @param restates whether the command only repeats a temporary queue's options; see {@link #definingTemporary}
      */
     record Logged(
             ControlCommand command,
@@ -42,14 +46,14 @@ public sealed interface ChangeOrder {
             implements ChangeOrder {}
 
     /**
-     * A change of what only a shard or a gateway has.
+     * A change of state that only a data shard or a gateway has. The control log gets only its audit record.
      *
-     * @param note its audit record
-     * @param denial why a key may not ask for it, or null
-     * @param obstacle finds why else it must not be made; null if nothing can be in its way
-     * @param forecast what it would drop; null if it drops nothing
-     * @param act makes it, and answers a silent shard with a refusal
-     * @param removal what it takes from clients
+     * @param note the audit record
+     * @param denial returns why an API key may not request the change, or null if it may
+     * @param obstacle finds any other reason to refuse the change; null if there can be none
+     * @param forecast finds the messages that the change would drop; null if it drops none
+     * @param act makes the change, and returns a refusal if a shard does not respond
+     * @param removal the items that the change takes away from clients
      */
     record Direct(
             Note note,
@@ -84,10 +88,10 @@ public sealed interface ChangeOrder {
     }
 
     /**
-     * What a {@link Direct} change did.
+     * The result of a {@link Direct} change.
      *
-     * @param recorded whether it gets its audit record; not if it changed nothing
-     * @param count the messages that it concerned, where its answer tells them
+     * @param recorded whether the change gets its audit record; false if it changed nothing
+     * @param count the number of affected messages, if the response reports it
      */
     record DirectResult(@Nullable Refused refused, boolean recorded, long count) {
         static final DirectResult CHANGED = new DirectResult(null, true, 0);

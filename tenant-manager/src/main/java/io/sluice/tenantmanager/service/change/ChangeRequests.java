@@ -48,10 +48,12 @@ import java.util.function.Supplier;
  * thread.
  */
 public final class ChangeRequests {
-    /** How long a request waits for data shards, as a rule. */
+    /** The default time for which a request waits for the confirmation of the data shards. */
     public static final long CONFIRM_WAIT_MS = PartitionCalls.TIMEOUT_MS;
 
-    /** With more partitions, checking a definition takes too long for an event loop. */
+    /**
+     * If the tenant and the command together have more partitions than this, checking takes too long for an event loop.
+     */
     private static final int FEW_PARTITIONS = 100;
 
     private static final Forecast NOT_ASKED = new Forecast(Consequences.NO_DEFINITION, List.of());
@@ -69,10 +71,10 @@ public final class ChangeRequests {
     private final ShardChanges shardChanges;
     private final AuditWriter notes;
 
-    /** The questions that the checks ask all nodes. */
+    /** The queries that the checks send to all nodes. */
     public record NodeQueries(KeyUseList keys, ZstdList zstd, HeapList heap) {}
 
-    /** @param usage returns the use of the tenant with that id, as last reported */
+    /** @param usage returns the last reported usage of the tenant with that id */
     public ChangeRequests(
             Vertx vertx,
             ControlService control,
@@ -97,11 +99,12 @@ public final class ChangeRequests {
     }
 
     /**
-     * What became of a change, or would in a dry run.
+     * The outcome of a change, or its predicted outcome in a dry run.
      *
-     * @param confirmed whether all data shards have confirmed it
-     * @param unconfirmedNodes the nodes that have not confirmed that they know it
-     * @param count see {@link ChangeOrder.Made}
+     * @param confirmed whether all data shards have confirmed the change
+     * @param unconfirmedNodes the nodes that have not confirmed that they have applied it
+     * @param count the number of affected messages; see {@link ChangeOrder.DirectResult}
+     * @param uses the findings on items in use that the change affects
      */
     public record Outcome(
             ControlResult result,
@@ -128,14 +131,14 @@ public final class ChangeRequests {
         }
     }
 
-    /** Makes the orders for what only shards have. */
+    /** Returns the builder of the orders for state that only the data shards have. */
     public ShardChanges shardChanges() {
         return shardChanges;
     }
 
     /**
-     * Checks permission, validity, quota and what is dropped, then makes the change and records it. Quotas that the
-     * control state or a shard can count are checked there, in the step that makes the change.
+     * Checks a change's permission, validity and quotas, and which messages it drops. Then makes the change and audits
+     * it. Quotas that the control state or a shard can count are checked there, in the step that makes the change.
      *
      * <p>Fails as {@link ControlService#propose} does.
      */
@@ -151,7 +154,10 @@ public final class ChangeRequests {
                                         .map(outcome -> outcome.with(forecast.uses()))));
     }
 
-    /** Asks for use last, since a message that arrives after the count shows there. */
+    /**
+     * Counts the messages that the change drops, and then searches for items in use. In this order, a message that
+     * arrives after the count still shows up as a use.
+     */
     private static Future<Forecast> forecast(Steps steps, Requester requester, SafetyOptions safety) {
         return steps.forecast()
                 .compose(counted -> safety.reportsUses() && counted.result() instanceof Done
@@ -175,7 +181,7 @@ public final class ChangeRequests {
                 : steps.make(forecast);
     }
 
-    /** What differs between the kinds of orders. */
+    /** The steps of {@link #perform} that differ between logged and direct orders. */
     private interface Steps {
         Future<Optional<Refused>> obstacle();
 
@@ -183,7 +189,7 @@ public final class ChangeRequests {
 
         Future<Removal> removal(ControlResult foreseen);
 
-        /** Whether the request only makes a queue, and so names no loss. */
+        /** Returns whether the request only creates a queue, and so does not consent to any loss. */
         boolean onlyMakes();
 
         Future<Outcome> make(Forecast forecast);
@@ -312,7 +318,8 @@ public final class ChangeRequests {
         public Future<Outcome> make(Forecast forecast) {
             List<Consequence> told = forecast.consequences();
             BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
-            // A purge is logged only for its audit record. One that finds nothing must displace none.
+            // A purge is logged only for its audit record. A purge that finds no messages must not displace another
+            // record.
             Future<ControlResult> decided = isPurge(command) && forecast.countedNothing()
                     ? Future.succeededFuture(forecast.result())
                     : shardChanges
@@ -342,13 +349,16 @@ public final class ChangeRequests {
                 control.awaitOtherNodes().map(notReached -> new Outcome(done, told, inForce, notReached, 0)));
     }
 
-    /** A placement moves many groups, so no request waits for its end. */
+    /** Returns whether the command has started a placement. That moves many groups, so no request waits for its end. */
     private boolean isPlacing(ControlCommand command) {
         return command instanceof PlacementCommand.PlaceTenant place
                 && control.state().placements().tasks().containsKey(place.tenant());
     }
 
-    /** Begins a step that may go through all definitions of the command and of its tenant. */
+    /**
+     * Runs a step that may iterate over all definitions of the command and of its tenant. If there are many, it moves
+     * the step from the event loop to a worker thread.
+     */
     private <T> Future<T> step(ControlCommand command, Supplier<Future<T>> step) {
         if (!Context.isOnEventLoopThread()) {
             return step.get();

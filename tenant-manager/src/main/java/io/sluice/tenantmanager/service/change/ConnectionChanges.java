@@ -13,7 +13,10 @@ import java.util.function.Function;
 public final class ConnectionChanges {
     private ConnectionChanges() {}
 
-    /** @param close gets the reason for the client, and completes with false if there is no such connection */
+    /**
+     * @param close closes the connection with the given reason for the client, and completes with false if there is no
+     *     such connection
+     */
     public static ChangeOrder close(TenantRecord tenant, String id, Function<String, Future<Boolean>> close) {
         Refused unknown = Refused.notFound("tenant '" + tenant.name() + "' has no connection '" + id + "' now");
         return new ChangeOrder.Direct(

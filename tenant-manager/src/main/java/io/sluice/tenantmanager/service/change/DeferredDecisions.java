@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link ChangeOrder}s that decide scheduled and prepared messages. An order succeeds only if the message
- * has the requested outcome, be it through an earlier decision. Safe for any thread.
+ * Builds the {@link ChangeOrder}s that cancel a scheduled message, or commit or roll back a prepared one. An order
+ * succeeds only if the message has the requested outcome, which may come from an earlier decision. Safe for any thread.
  */
 public record DeferredDecisions(DataShards shards) {
     /** @param home partition 0 of the queue */
@@ -45,7 +45,7 @@ public record DeferredDecisions(DataShards shards) {
                                 .map(outcome -> result(decision, outcome, quoted + " of " + address))));
     }
 
-    /** A publisher may decide here as it may through a client. */
+    /** Returns why the API key may not decide, or null. The permission to publish is enough, as it is for a client. */
     private static @Nullable String denied(Principal key, String group, String queue) {
         return key.permissions().mayPublish(group, queue) || key.permissions().mayManage(group, queue)
                 ? null

@@ -21,7 +21,12 @@ import java.util.List;
  * thread.
  */
 public record ExpiryChanges(ControlState state, DataShards shards) {
-    /** For an operator. @param queue the address that the request names, or empty */
+    /**
+     * Returns the order that pauses or resumes expiry. Only operators may request it.
+     *
+     * @param queue the address that the request names, or empty
+     * @param hold true to pause, false to resume
+     */
     public ChangeOrder set(TenantRecord tenant, List<ExpiryReports.Scope> scopes, String queue, boolean hold) {
         return new Direct(
                 new Note(hold ? "hold expiry" : "release expiry", tenant.name(), queue),
@@ -34,7 +39,10 @@ public record ExpiryChanges(ControlState state, DataShards shards) {
                                 : Future.succeededFuture(made)));
     }
 
-    /** A report has a row for each queue whose expiry is held. */
+    /**
+     * Refuses the request if the queue does not exist. A report has a row for each queue whose expiry is paused, so an
+     * empty report shows that.
+     */
     private Future<DirectResult> unlessMissing(List<ExpiryReports.Scope> scopes, String queue) {
         return new ExpiryReports(shards, state)
                 .report(scopes)
@@ -43,7 +51,11 @@ public record ExpiryChanges(ControlState state, DataShards shards) {
                         : DirectResult.CHANGED);
     }
 
-    /** For a queue or group that is about to return under that target. */
+    /**
+     * Returns the order that pauses expiry in a queue or group that is about to be undeleted.
+     *
+     * @param target the target of the audit record
+     */
     public ChangeOrder holdDeleted(TenantRecord tenant, DeletedItem item, String target) {
         return new Direct(
                 new Note("hold expiry", target, ""),
@@ -61,7 +73,7 @@ public record ExpiryChanges(ControlState state, DataShards shards) {
                                         new HoldExpiryCommand(scope.queueId(), hold)
                                                 .forGroup(
                                                         tenantId, scope.group().id()))
-                                // A group that its shard does not know has no messages.
+                                // A group that its shard does not have has no messages.
                                 .map(refusal -> refusal.filter(failed -> failed.code() != ErrorCode.NOT_FOUND))
                                 .compose(refusal -> refusal.isEmpty()
                                         ? Future.succeededFuture()

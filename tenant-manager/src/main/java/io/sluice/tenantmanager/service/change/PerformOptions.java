@@ -11,11 +11,11 @@ package io.sluice.tenantmanager.service.change;
  */
 public record PerformOptions(
         boolean dryRun, boolean keepMessages, boolean reportsLosses, long waitMs, SafetyOptions safety) {
-    /** For a change whose answer has no room for what it drops, as in the protocols of other brokers. */
+    /** The options for a change whose response cannot list what it drops, as in the protocols of other brokers. */
     public static final PerformOptions UNREPORTED =
             new PerformOptions(false, false, false, ChangeRequests.CONFIRM_WAIT_MS, SafetyOptions.NONE);
 
-    /** For one step of a longer change. */
+    /** The options for one step of a longer change, which waits for no confirmation. */
     public static final PerformOptions STEP = new PerformOptions(false, false, false, 0, SafetyOptions.NONE);
 
     public static final PerformOptions DRY_RUN = new PerformOptions(true, false, true, 0, SafetyOptions.NONE);

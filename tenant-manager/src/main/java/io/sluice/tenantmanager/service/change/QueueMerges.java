@@ -32,15 +32,17 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     private static final int MAX_LOOKS = 20;
 
     /**
-     * How far a merge is.
+     * The progress of a merge.
      *
-     * @param remaining the messages that have yet to go
-     * @param delayed those of them that are not due, or still wait for a commit
-     * @param finished whether its source is gone
+     * @param remaining the number of messages that are still in the source
+     * @param delayed the number of those that are not due yet, or still wait for a commit
+     * @param finished whether the source has been deleted
      */
     public record Progress(long remaining, long delayed, boolean finished) {}
 
-    /** The name for the source of a new merge. From format version 6 on, it avoids those of ordinary queues. */
+    /**
+     * Returns the name for the source of a new merge. From format version 6 on, it avoids the names of existing queues.
+     */
     public String freeName(GroupRecord group, String successor) {
         String free = QueueSurvey.mergeName(successor);
         for (int number = 2;
@@ -52,10 +54,10 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     }
 
     /**
-     * Finds the source of the merge that is under way. A source of format version 5 has no role in its record, so the
-     * audit log or its redrive must tell it from a client's queue of the same name.
+     * Finds the source of the merge that is in progress. In format version 5 a source has no role in its record, so
+     * only the audit log or its redrive distinguishes it from a client's queue of the same name.
      *
-     * @param begunIds the deletions whose merges the audit log shows
+     * @param begunIds the ids of the deletions whose merges the audit log shows
      */
     public Future<Optional<QueueRecord>> source(
             TenantRecord tenant, GroupRecord group, String successor, List<Long> begunIds) {
@@ -74,7 +76,11 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
                         .filter(any -> last != null && last.to().equals(successor)));
     }
 
-    /** Begins the redrive of a source, or resumes it. @param counts whether its losses are still to be counted */
+    /**
+     * Returns the order that begins or resumes the redrive of a source.
+     *
+     * @param counts whether the order must still count the messages that the merge drops
+     */
     public ChangeOrder redrive(Redrives.Source source, String successor, boolean counts) {
         ChangeOrder.Direct order = new Redrives(shards).merge(source, successor);
         var questions = new MergeConsequences(new Surveys(state, shards), source.parts(), successor, false);
@@ -82,9 +88,9 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     }
 
     /**
-     * Waits a moment for the source to run empty, and then deletes it.
+     * Waits up to two seconds for the source to become empty, and deletes it if it does.
      *
-     * @param requester whose {@link Redrives#merge} was made
+     * @param requester the requester for which {@link Redrives#merge} has been performed
      */
     public Future<Progress> finish(TenantRecord tenant, String group, String source, Requester requester) {
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));
@@ -103,7 +109,7 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
                         : vertx.timer(LOOK_MS).compose(later -> await(parts, looks - 1)));
     }
 
-    /** A survey also counts the messages that are still on their way to the source. */
+    /** Counts the source's messages. It uses a survey, which also includes messages that are still in outboxes. */
     private Future<Progress> count(List<QueuePart> parts) {
         Surveys surveys = new Surveys(state, shards);
         return PartitionCalls.each(

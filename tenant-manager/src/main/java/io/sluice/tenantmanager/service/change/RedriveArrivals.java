@@ -20,7 +20,10 @@ public record RedriveArrivals(Vertx vertx, ControlState state, DataShards shards
     private static final long FIRST_PAUSE_MS = 5;
     private static final long MAX_WAIT_MS = 2_000;
 
-    /** Never fails, since the messages are safe. It gives up on a partition that is full or unavailable. */
+    /**
+     * Waits for the messages. The future never fails, since they are stored either way. The wait times out if a
+     * partition is full or unavailable.
+     */
     public Future<Void> await(Redrives.Source from) {
         GroupRecord group = from.group();
         if (!state.has(FormatFeature.REDRIVE_BY_KEY)

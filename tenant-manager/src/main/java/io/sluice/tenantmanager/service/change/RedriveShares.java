@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting the number of ready messages in each partition
  */
 record RedriveShares(Redrives.Order order, List<QueuePart> parts, List<Long> waiting) {
-    /** Why the order cannot be divided, or null. */
+    /** Returns why the order cannot be divided, or null. */
     @Nullable
     Refused refusal() {
         if (parts.size() > 1 && isLimited() && !order.where().isAll()) {
@@ -43,7 +43,10 @@ record RedriveShares(Redrives.Order order, List<QueuePart> parts, List<Long> wai
                 : null;
     }
 
-    /** One for each partition, so that none keeps the progress of an earlier redrive. */
+    /**
+     * Returns a command for every partition, even one that sends nothing, so that none keeps the progress of an earlier
+     * redrive.
+     */
     List<RedriveCommand> commands() {
         long[] counts = counts();
         long[] beyondOne = divide(Math.max(0, order.perSecond() - sendingCount(counts)), counts);
@@ -78,7 +81,7 @@ record RedriveShares(Redrives.Order order, List<QueuePart> parts, List<Long> wai
         return Arrays.stream(counts).filter(count -> count > 0).count();
     }
 
-    /** The shares add up to the amount, unless all weights are 0. */
+    /** Divides the amount in proportion to the weights. The shares add up to the amount, unless all weights are 0. */
     private static long[] divide(long amount, long[] weights) {
         long[] shares = new long[weights.length];
         long left = amount;

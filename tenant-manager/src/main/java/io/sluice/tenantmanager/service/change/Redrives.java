@@ -36,7 +36,11 @@ import org.jspecify.annotations.Nullable;
  * messages. Safe for any thread.
  */
 public record Redrives(DataShards shards) {
-    /** A queue as it is defined now. @param parts all its partitions, or one */
+    /**
+     * The queue from which messages are redriven.
+     *
+     * @param parts all its partitions, or one
+     */
     public record Source(TenantRecord tenant, List<QueuePart> parts) {
         public GroupRecord group() {
             return parts.get(0).group();
@@ -60,23 +64,26 @@ public record Redrives(DataShards shards) {
     }
 
     /**
-     * Which messages go where.
+     * The messages to redrive, and their target.
      *
-     * @param to a queue of the same group, null for where each came from
-     * @param max so many of the oldest
-     * @param perSecond 0 for as fast as possible
-     * @param positions only these, at once; empty for the oldest
-     * @param where only those that match
+     * @param to a queue of the same group, or null for the queue that each message came from
+     * @param max the maximum number of messages, oldest first
+     * @param perSecond the maximum rate, or 0 for no limit
+     * @param positions the positions of single messages to redrive at once; empty for the oldest messages
+     * @param where the selector that the messages must match
      */
     public record Order(@Nullable String to, long max, int perSecond, List<Long> positions, Selector where) {
-        /** The id of the target in that group, or 0. */
+        /** Returns the id of the target queue in that group, or 0. */
         long targetIn(GroupRecord group) {
             QueueRecord target = to == null ? null : group.queues().get(to);
             return target == null ? 0 : target.id();
         }
     }
 
-    /** Begins to send messages back; they go on when it is made. Its count is how many go. */
+    /**
+     * Returns the order that starts a redrive, which then continues in the background. The order's count is the number
+     * of messages to redrive.
+     */
     public ChangeOrder start(Source from, Order order) {
         Refused invalid = invalid(from, order.to());
         if (invalid == null && order.to() == null && order.positions().isEmpty() && servesOnlyStreams(from)) {
@@ -100,7 +107,10 @@ public record Redrives(DataShards shards) {
                                         from.queue().id(), false, order.targetIn(from.group()), order.positions())));
     }
 
-    /** Continues a merge. The shards begin one by themselves, but stop if the successor goes. */
+    /**
+     * Returns the order that continues a merge. The shards begin one by themselves, but stop if the successor is
+     * deleted.
+     */
     ChangeOrder.Direct merge(Source from, String successor) {
         Function<QueuePart, RedriveCommand> command = part -> {
             QueueRecord defined = part.group().queues().get(successor);
@@ -130,7 +140,10 @@ public record Redrives(DataShards shards) {
                 : FlowAccess.deniedMove(key, group, from.queue().name(), to);
     }
 
-    /** How many messages match tells what is in them. */
+    /**
+     * Returns why the API key may not use the selector, or null. It needs the permission to consume, because the number
+     * of matches reveals the content of messages.
+     */
     private static @Nullable String deniedSelector(Principal key, Source from, Selector where) {
         String group = Partitions.home(from.group().name());
         return where.isAll() || key.permissions().mayConsume(group, from.queue().name())
@@ -139,7 +152,7 @@ public record Redrives(DataShards shards) {
                         + "/" + from.queue().name() + " for it";
     }
 
-    /** Why messages cannot go there, or null. */
+    /** Returns why messages cannot be redriven from this queue to that target, or null. */
     private static @Nullable Refused invalid(Source from, @Nullable String to) {
         String group = from.group().name();
         QueueRecord target = to == null ? null : from.group().queues().get(to);
@@ -235,7 +248,7 @@ public record Redrives(DataShards shards) {
                 .map(DirectResult::messages);
     }
 
-    /** How far the queue is that sends messages back, or did so last; null where it never did. */
+    /** Returns the status of the queue's current or last redrive, or null if it never had one. */
     public Future<@Nullable RedriveStatus> progress(Source from) {
         return new PartitionStats(shards)
                 .all(from.parts())
@@ -243,7 +256,7 @@ public record Redrives(DataShards shards) {
                 .map(report -> report.details().redrive());
     }
 
-    /** Sends no more. */
+    /** Returns the order that stops the queue's redrive. */
     public ChangeOrder stop(Source from) {
         return order(
                 from,
@@ -259,7 +272,7 @@ public record Redrives(DataShards shards) {
                                 .map(ran ? DirectResult.CHANGED : DirectResult.UNRECORDED)));
     }
 
-    /** Drops single messages. Its count is how many went. */
+    /** Returns the order that drops the messages at these positions. Its count is the number of dropped messages. */
     public ChangeOrder discard(Source from, List<Long> positions) {
         return order(
                 from,

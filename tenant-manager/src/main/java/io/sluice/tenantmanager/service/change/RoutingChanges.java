@@ -59,17 +59,17 @@ public final class RoutingChanges {
         this.definitions = definitions;
     }
 
-    /** For a request over HTTP. */
+    /** Returns the order for a request over HTTP. */
     public ChangeOrder of(TenantRecord tenant, GroupRecord group, RoutingChange change) {
         return of(tenant, group, change, Assumption.NONE);
     }
 
-    /** The same for a dry run that treats other changes as made. */
+    /** Returns the order for a request over HTTP, whose dry run treats the assumed changes as made. */
     public ChangeOrder of(TenantRecord tenant, GroupRecord group, RoutingChange change, Assumption assumed) {
         RoutingHarms harms = removals.ofRouting(new RoutingHarms.Subject(tenant, group, change, assumed));
         String invalid = invalid(group, change);
         return new Direct(
-                // An invalid policy has no view.
+                // An invalid policy cannot be converted to JSON, so its audit record has no details.
                 invalid == null
                         ? note(tenant.name(), group.name(), change)
                         : new Note(action(change), tenant.name(), ""),
@@ -95,7 +95,10 @@ public final class RoutingChanges {
                 invalid == null ? harms.removal() : Removal.nothing(tenant.name()));
     }
 
-    /** A partition that does not answer now gets its policy from {@code PartitionUpkeep}. */
+    /**
+     * Copies a change of a policy to the partitions in sibling groups. A partition that does not respond now gets its
+     * policy later from {@code PartitionUpkeep}.
+     */
     private Future<Void> spread(GroupRecord group, RoutingChange change) {
         return change.feature() == FormatFeature.POLICIES
                 ? PartitionCalls.withTimeout(group, definitions.syncPolicies(group.id(), false))
@@ -103,7 +106,11 @@ public final class RoutingChanges {
                 : Future.succeededFuture();
     }
 
-    /** For a client, whose gateway sends the command. @param told gets the shard's answer */
+    /**
+     * Returns the order for a client's change, whose command the client's gateway sends.
+     *
+     * @param told receives the shard's response
+     */
     public ChangeOrder ofClient(
             String tenant,
             String group,
@@ -128,8 +135,9 @@ public final class RoutingChanges {
     }
 
     /**
-     * Whether it concerns a definition, and no temporary exchange or temporary queue. Shards of earlier formats do not
-     * tell a change from the declarations that clients repeat at each start.
+     * Returns whether a client's change gets an audit record. It does unless it concerns a temporary exchange or queue.
+     * Earlier format versions record none, because their shards cannot distinguish a change from the declarations that
+     * clients repeat at each start.
      */
     private boolean lasts(String tenantName, String group, RoutingChange change) {
         TenantRecord tenant = state.tenant(tenantName);
@@ -186,7 +194,7 @@ public final class RoutingChanges {
         return DirectResult.of(new Refused(reason, "", answer.message()));
     }
 
-    /** As the audit log and the answers of the admin API name it. */
+    /** Returns the name of the change in the audit log and in the responses of the admin API. */
     public static String action(RoutingChange change) {
         if (change instanceof RoutingChange.PutPolicy) {
             return "put policy";
@@ -200,7 +208,7 @@ public final class RoutingChanges {
         return change instanceof RoutingChange.Unbind ? "unbind" : "declare exchange";
     }
 
-    /** Arguments of bindings can hold a tenant's data, so they are left out. */
+    /** Returns the audit record. It omits the arguments, because those of a binding can contain a tenant's data. */
     private static Note note(String tenant, String group, RoutingChange change) {
         JsonObject details = RoutingViews.of(change);
         details.remove("arguments");

@@ -28,7 +28,10 @@ public record SafetyOptions(
         Assumption assumed) {
     public static final SafetyOptions NONE = new SafetyOptions(false, false, false, Set.of(), Assumption.NONE);
 
-    /** Returns the forecast as this request gets it. An allowed setting needs no warning. */
+    /**
+     * Returns the forecast for this request. Unless the request checks settings, a harmful setting becomes a warning,
+     * and an allowed one is left out.
+     */
     Forecast select(Forecast forecast) {
         if (checksSettings) {
             return forecast;

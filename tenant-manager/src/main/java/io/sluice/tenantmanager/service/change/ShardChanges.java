@@ -90,7 +90,10 @@ public final class ShardChanges {
         return new RoutingChanges(state, shards, consequences, removals, definitions);
     }
 
-    /** Lets auto-delete queues outlast a lockout. Never fails, since no silent shard may prevent one. */
+    /**
+     * Announces to the tenant's groups that the command will lock its clients out, so that their auto-delete queues
+     * survive. The future never fails, since an unavailable shard must not prevent a lockout.
+     */
     Future<?> before(ControlCommand command) {
         boolean locksOut = command instanceof ControlCommand.SuspendTenant suspend && suspend.suspended()
                 || command instanceof OffboardingCommand.RetireTenant retire && retire.keepMs() > 0;
@@ -106,13 +109,17 @@ public final class ShardChanges {
                 .otherwiseEmpty();
     }
 
-    /** Drops the messages of a queue. @param anew see {@link DataShards#purgeQueue} */
+    /**
+     * Returns the order that drops the messages of a queue.
+     *
+     * @param anew see {@link DataShards#purgeQueue}
+     */
     public ChangeOrder purge(ControlCommand.PurgeQueue command, boolean anew) {
         boolean firstAlone = Partitions.numberIn(command.group()) == 0;
         return drop(command, command.group(), command.queue(), (done, part) -> {
             long tenantId = Objects.requireNonNull(done.tenant()).id();
             GroupRecord group = part.group();
-            // What waits in partition 0 for the others stays.
+            // A purge of partition 0 alone keeps the messages that wait there to be forwarded to other partitions.
             Future<?> purged = firstAlone
                     ? shards.tell(
                                     group.shard(),
@@ -134,7 +141,7 @@ public final class ShardChanges {
         });
     }
 
-    /** Drops the messages of a subscription, or all of it. */
+    /** Returns the order that purges or deletes a subscription. */
     public ChangeOrder dropSubscription(ControlCommand.DropSubscription command) {
         String name = command.subscription();
         Refused unknown = noSubscription(command.group() + "/" + command.queue(), name);
@@ -156,7 +163,10 @@ public final class ShardChanges {
         return Refused.notFound("queue " + address + " has no subscription '" + name + "'");
     }
 
-    /** On record first, then once at the shard: sent again later it would drop messages that came after. */
+    /**
+     * Returns an order that logs the command, and then calls each partition's shard exactly once. A later retry would
+     * drop messages that have arrived in the meantime.
+     */
     private static ChangeOrder drop(
             ControlCommand command,
             String group,
@@ -168,7 +178,8 @@ public final class ShardChanges {
                     List<QueuePart> parts =
                             Objects.requireNonNull(done.tenant()).parts(group, queue);
                     Function<QueuePart, Future<ControlResult>> call = part -> atShard.apply(done, part);
-                    // Partition 0 comes first: it forwards messages, and tells new consumers which subscriptions exist.
+                    // Partition 0 comes first: it forwards messages, and new consumers get the list of subscriptions
+                    // from it.
                     return PartitionCalls.each(parts.subList(0, 1), call)
                             .compose(first -> PartitionCalls.each(parts.subList(1, parts.size()), call)
                                     .map(others -> others.stream()
@@ -181,7 +192,11 @@ public final class ShardChanges {
                 false);
     }
 
-    /** Pauses or resumes a subscription. @param parts all partitions of its queue, or one */
+    /**
+     * Returns the order that pauses or resumes a subscription.
+     *
+     * @param parts all partitions of its queue, or one
+     */
     public ChangeOrder pause(TenantRecord tenant, List<QueuePart> parts, String name, boolean paused) {
         String address = QueuePart.addressOf(parts);
         return new Direct(
@@ -209,7 +224,7 @@ public final class ShardChanges {
     }
 
     /**
-     * Moves a link past a message that its target refuses.
+     * Returns the order that moves a link past a message that its target refuses.
      *
      * @param target the partition that the step names
      */
@@ -235,7 +250,7 @@ public final class ShardChanges {
                                                         + refusal.get().message())))));
     }
 
-    /** Moves a subscription of a stream. */
+    /** Returns the order that moves a stream's subscription to another position. */
     public ChangeOrder seek(TenantRecord tenant, List<QueuePart> parts, String name, StartPosition to) {
         return new Direct(
                 new Note(
@@ -255,7 +270,11 @@ public final class ShardChanges {
                                 .map(answers -> changedIfKnown("to", answers))));
     }
 
-    /** Changes the mode of a subscription. @param parts all partitions of its queue, or one */
+    /**
+     * Returns the order that changes the mode of a subscription.
+     *
+     * @param parts all partitions of its queue, or one
+     */
     public ChangeOrder setMode(TenantRecord tenant, List<QueuePart> parts, String name, SubscriptionMode mode) {
         Function<QueuePart, ShardCommand> command =
                 part -> new SetModeCommand(part.queue().id(), mode, name)
@@ -275,7 +294,10 @@ public final class ShardChanges {
                                 .map(answers -> changedIfKnown("mode", namingPartitions(parts, answers, mode)))));
     }
 
-    /** Each partition decides by itself, so a refusal says which one has refused, and which have the mode. */
+    /**
+     * Adds to each refusal which partition has refused, and which partitions now have the mode. Each partition decides
+     * independently.
+     */
     private static List<Optional<ShardEvent.Failed>> namingPartitions(
             List<QueuePart> parts, List<Optional<ShardEvent.Failed>> answers, SubscriptionMode mode) {
         String changed = IntStream.range(0, parts.size())
@@ -295,7 +317,10 @@ public final class ShardChanges {
                         .toList();
     }
 
-    /** A subscription need not be in all partitions. */
+    /**
+     * Returns the first refusal, or else success. NOT_FOUND counts only if no partition has succeeded, because a
+     * subscription need not exist in all partitions.
+     */
     private static DirectResult changedIfKnown(String field, List<Optional<ShardEvent.Failed>> answers) {
         boolean known = answers.contains(Optional.empty());
         return answers.stream()
@@ -312,9 +337,10 @@ public final class ShardChanges {
     }
 
     /**
-     * Removes the messages of one partition of a stream before an offset. Its count is the first offset afterwards.
+     * Returns the order that removes the messages before an offset from one partition of a stream. Its count is the
+     * first offset afterwards.
      *
-     * @param isDue tells whether this one gets an audit record
+     * @param isDue returns whether this truncation gets an audit record
      */
     public ChangeOrder truncate(TenantRecord tenant, QueuePart part, long offset, Predicate<Note> isDue) {
         GroupRecord group = part.group();
@@ -339,9 +365,9 @@ public final class ShardChanges {
     }
 
     /**
-     * Aborts one of Kafka's transactions, as its timeout would.
+     * Returns the order that aborts a Kafka transaction, as its timeout would.
      *
-     * @param instance see {@link TransactionPage.Row#instance}; null for the one that is open now
+     * @param instance see {@link TransactionPage.Row#instance}; null for the transaction that is open now
      */
     public ChangeOrder abortTransaction(TenantRecord tenant, GroupRecord home, String id, @Nullable String instance) {
         String quoted = TransactionReader.quote(id);
@@ -396,7 +422,12 @@ public final class ShardChanges {
                 .removing(uses.ofTemporary(tenant, group, name, false));
     }
 
-    /** @param managed the name for which a key needs the permission */
+    /**
+     * A temporary queue or a session state that a request changes.
+     *
+     * @param kind its kind, as the audit log names it
+     * @param managed the queue name for which an API key needs the permission to manage
+     */
     private record Local(TenantRecord tenant, GroupRecord group, String kind, String name, String managed) {}
 
     private Direct inGroup(
@@ -415,7 +446,10 @@ public final class ShardChanges {
                                 .map(refusal -> refusal.isPresent() ? unknown : DirectResult.CHANGED)));
     }
 
-    /** Changes nothing. It lets a request be refused for what a deletion drops, before its first step. */
+    /**
+     * Returns an order that changes nothing. It lets a request be refused for what the deletion would drop, before the
+     * request takes its first step.
+     */
     public ChangeOrder checkSoftDeleteTemporary(TenantRecord tenant, KeepingCommand.RetireItem retire) {
         return new Direct(
                 new Note(retire.action(), retire.target(), ""),

@@ -16,12 +16,13 @@ import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Refuses a change of a queue's type if its tenant has no heap for the {@link BacklogMerge}. The merge is one command,
- * so it cannot pause at the limit, as other work does (docs/adr/0290). No force overrides the refusal.
+ * Refuses a change of a queue's type if its tenant lacks the heap for the {@link BacklogMerge}. The merge is one
+ * command, so it cannot pause at the limit, as other work does (docs/adr/0290). Forcing the request does not override
+ * the refusal.
  *
  * <p>Safe for any thread.
  *
- * @param storageBytes returns the storage of the tenant with that id, as last reported
+ * @param storageBytes returns the last reported storage of the tenant with that id
  */
 public record BacklogMergeCheck(
         ControlService control, DataShards shards, HeapList heap, LongUnaryOperator storageBytes) {
@@ -48,11 +49,11 @@ public record BacklogMergeCheck(
     }
 
     /**
-     * The heap that all merges of a change take.
+     * The heap that all merges of a change need.
      *
-     * @param queue the first queue that takes any
+     * @param queue the first queue that needs any heap
      * @param uncountedQueue a queue whose shard did not respond, or an empty string
-     * @param uncountedBytes the most that all such queues may take, judging by the tenant's storage
+     * @param uncountedBytes the maximum that all such queues may need, estimated from the tenant's storage
      */
     record Load(String queue, long bytes, String uncountedQueue, long uncountedBytes) {
         Load(String queue, long bytes) {

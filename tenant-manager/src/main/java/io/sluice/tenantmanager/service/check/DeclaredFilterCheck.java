@@ -78,7 +78,7 @@ public final class DeclaredFilterCheck {
         return outcome.future();
     }
 
-    /** One question at a time: entries of the shard wait for each. */
+    /** Checks the remaining declarations one at a time, because a shard applies no entries while it serves a query. */
     private void checkNext(Iterator<Declared> left, Requester requester, Promise<Optional<Refused>> outcome) {
         if (!left.hasNext()) {
             outcome.complete(Optional.empty());

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * policy cannot apply. Safe for any thread.
  */
 public record PartitionPolicyCheck(ControlService control, DataShards shards) {
-    /** Bounds the work of one request in a group. */
+    /** Limits the pattern matching that one request causes in a group. */
     private static final long MAX_STEPS = 5_000_000;
 
     private static final String NO_EXCHANGE =
@@ -40,7 +40,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
     private static final String NOT_YET =
             ", and a queue with partitions takes no policy before format version 5: " + FormatVersion.REMEDY;
 
-    /** Why the group cannot have this valid policy, for people, or null. */
+    /** Returns the reason why the group cannot have this valid policy, or null. */
     public static @Nullable String problem(ControlState state, GroupRecord group, PolicySpec policy) {
         return problem(
                 group,
@@ -63,7 +63,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
             for (QueueRecord queue : divided) {
                 QueueOptions own = queue.options();
                 String name = queue.role().policyName(queue.name(), own);
-                // A merge source does without a policy that does not fit.
+                // A merge source ignores a policy that does not fit.
                 if (name == null || queue.role().hasOrigin()) {
                     continue;
                 }
@@ -86,7 +86,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
         return null;
     }
 
-    /** Refuses a definition with partitions that cannot follow its policy. */
+    /** Refuses a definition of a partitioned queue to which its matching policy cannot apply. */
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         Future<Optional<Refused>> outcome = Future.succeededFuture(Optional.empty());
         boolean inherits = control.state().has(FormatFeature.PARTITION_POLICIES);
@@ -119,7 +119,10 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                 && tenant.groups().values().stream().anyMatch(GroupRecord::holdsPartitions);
     }
 
-    /** Whether the queue gets partitions, or may now get another policy or need its dead-letter exchange. */
+    /**
+     * Returns whether the queue needs the check: it gets partitions, or may now get another policy or need its policy's
+     * dead-letter exchange.
+     */
     private static boolean isNews(QueueRecord queue, @Nullable QueueRecord before, boolean inherits) {
         if (before == null || before.partitions() == 1) {
             return true;
@@ -131,7 +134,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
 
     private static @Nullable String problem(GroupRecord group, List<QueueRecord> divided, HomePolicies policies) {
         for (QueueRecord queue : divided) {
-            // An undeleted queue returns as it was, since putting the policy again could drop its messages.
+            // An undeleted queue is restored as it was, since putting the policy again could drop its messages.
             boolean returns = ControlState.indexOf(queue.id()) < queue.revision()
                     && !group.queues().containsKey(queue.name());
             PolicySpec older = returns ? null : policies.skippedOldPolicy(queue, queue.options());

@@ -34,14 +34,14 @@ import java.util.Optional;
  * thread.
  */
 public record PolicyRouteCheck(ControlService control, DataShards shards) {
-    /** For a change of one policy, which decides whether others hold. */
+    /** Checks the change of one policy, which can make other policies take effect. */
     public static Future<Optional<Refused>> check(
             DataShards shards, GroupRecord group, RoutingChange change, Requester requester) {
         Principal key = requester.key();
         if (key == null || change.feature() != FormatFeature.POLICIES || !FlowAccess.canGain(key, group.name())) {
             return Future.succeededFuture(Optional.empty());
         }
-        // A group that returns gets its policies back at any moment.
+        // An undeleted group that is not ready yet may get its policies back at any moment, so the check fails.
         Future<List<PolicySpec>> all =
                 group.ready() ? GroupPolicies.all(shards, group) : Future.failedFuture("it is not ready");
         return all.map(policies -> Optional.ofNullable(
@@ -49,7 +49,7 @@ public record PolicyRouteCheck(ControlService control, DataShards shards) {
                 .otherwise(failure -> Optional.of(requester.shardUnavailable(group, failure)));
     }
 
-    /** For options that push the messages of a queue into a policy's dead-letter exchange. */
+    /** Checks queue options that would push the messages of a queue into a policy's dead-letter exchange. */
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
         Principal key = requester.key();
@@ -71,7 +71,11 @@ public record PolicyRouteCheck(ControlService control, DataShards shards) {
         return found;
     }
 
-    /** @param name the one that policies match */
+    /**
+     * A queue whose new options send more dead letters, which the API key may not cause.
+     *
+     * @param name the name that policies match
+     */
     private record Pushed(String name, String denial) {}
 
     private static List<Pushed> pushed(Principal key, GroupRecord group, GroupSpec wanted) {
@@ -89,7 +93,10 @@ public record PolicyRouteCheck(ControlService control, DataShards shards) {
         return pushed;
     }
 
-    /** Comparing many queues with many patterns would take too long, so then any such policy counts as matching. */
+    /**
+     * Returns a refusal if a matching policy sets a dead-letter exchange. With several queues, any such policy counts
+     * as matching, because comparing many queues with many patterns would take too long.
+     */
     private static Optional<Refused> refusal(List<Pushed> pushed, List<PolicySpec> policies) {
         return policies.stream()
                 .filter(policy -> policy.definition().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.label()))

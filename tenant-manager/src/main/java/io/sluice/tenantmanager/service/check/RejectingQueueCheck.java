@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * For a queue without a maximum length, format 3 stored that argument only in a label, and shards have no labels.
  */
 public final class RejectingQueueCheck {
-    /** Bounds the work of one request. Further queues count as matching. */
+    /** Limits the pattern matching of one request. Further queues count as matching. */
     private static final long MAX_STEPS = 1_000_000;
 
     private static final int MAX_NAMED = 10;
 
     private RejectingQueueCheck() {}
 
-    /** Why the group cannot have this valid policy yet, for people, or null. */
+    /** Returns the reason why the group cannot have this valid policy yet, or null. */
     public static @Nullable String problem(GroupRecord group, PolicySpec policy) {
         NamePattern pattern = NamePattern.compile(policy.pattern());
         List<String> endangered = new ArrayList<>();

@@ -49,7 +49,7 @@ public record TransactionCheck(ControlService control, DataShards shards) {
         return outcome;
     }
 
-    /** Spares most commands their preview. */
+    /** Returns whether the command could affect a transaction. Most commands cannot, and need no preview. */
     private static boolean mayMatter(ControlCommand command, TenantRecord tenant) {
         if (command instanceof ControlCommand.PutQueue put) {
             return tenant.parts(put.group(), put.queue().name()).stream().anyMatch(part -> isStream(part.queue()));
@@ -78,7 +78,10 @@ public record TransactionCheck(ControlService control, DataShards shards) {
         return queue.form() == GroupForm.STREAM;
     }
 
-    /** A silent shard stops no forced change, and no move: a group that may move to memory has no stream. */
+    /**
+     * Searches the group for a transaction that blocks the change. If the shard does not respond, a forced change still
+     * proceeds. So does a move, since a group that may move to memory has no stream.
+     */
     private Future<Optional<ControlResult.Refused>> check(
             GroupRecord home, boolean moves, Set<String> streams, Requester requester) {
         Function<TransactionPage.Row, Optional<String>> streamOf = row -> row.topics().stream()

@@ -37,7 +37,10 @@ import java.util.function.Supplier;
  * @param storedBytes returns the last reported stored bytes of the tenant with the given id
  */
 public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes) {
-    /** By then, the reports have the deletion itself, and whatever made room for the return. */
+    /**
+     * The wait before a failed quota check is repeated. By then, the usage reports include the deletion itself, and
+     * whatever has freed capacity for the undeletion.
+     */
     private static final long NEXT_REPORT_MS = 2_500;
 
     private record Returning(long bytes, long temporaryQueues) {}
@@ -71,7 +74,10 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
                 : vertx.timer(NEXT_REPORT_MS).map(later -> excess.get());
     }
 
-    /** Only the shards know whether the name is free, so they are asked for an operator too. */
+    /**
+     * Checks the undeletion of a subscription. Only the shards can check that its name is free, so they are queried for
+     * an operator too.
+     */
     private Future<Optional<Refused>> check(KeepingCommand.UndeleteSubscription to, Requester requester) {
         TenantRecord tenant = control.state().tenant(to.tenant());
         DeletedItem item = tenant == null
@@ -126,7 +132,10 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
                                 + " are in use: delete one, or ask the operator to undelete it"));
     }
 
-    /** Asks the shards, since messages can arrive between the count of a deletion and the deletion itself. */
+    /**
+     * Counts the item's bytes and temporary queues in the shards. The stored count may be too low, since messages can
+     * arrive between that count and the deletion itself.
+     */
     private Future<Returning> count(TenantRecord tenant, DeletedItem item) {
         Surveys surveys = new Surveys(control.state(), shards);
         KeptContents counted = item.contents();

@@ -132,7 +132,7 @@ public final class ClientQueues implements QueueAdmin {
         });
     }
 
-    /** The partitions that an address means now. */
+    /** Returns the partitions that the address refers to now. */
     private List<QueuePart> parts(Caller caller, QueueAddress address) {
         TenantRecord tenant = state.tenant(caller.key().tenant());
         return tenant == null ? List.of() : tenant.parts(address.group(), address.queue());
@@ -161,7 +161,10 @@ public final class ClientQueues implements QueueAdmin {
         return perform(caller, new ControlCommand.DeleteQueue(caller.key().tenant(), queue.group(), queue.queue()));
     }
 
-    /** A client of Kafka that adds partitions expects its keys to move, and has no way to say so. */
+    /**
+     * Performs the command. A request that only adds partitions is forced, because a Kafka client expects its message
+     * keys to move, and has no way to confirm that.
+     */
     private Future<Verdict> perform(Caller caller, ControlCommand command) {
         boolean grows = command instanceof PutQueue put
                 && put.mode() == PutQueue.Mode.PATCH
@@ -321,7 +324,11 @@ public final class ClientQueues implements QueueAdmin {
         return charged(caller, wait -> wait, () -> change.get().recover(ClientQueues::unavailable));
     }
 
-    /** @param refuse the answer where the tenant has to wait */
+    /**
+     * Runs the request as one of the tenant's operations.
+     *
+     * @param refuse creates the response for a tenant that is over its limit
+     */
     private <T> Future<T> charged(Caller caller, Function<Verdict, T> refuse, Supplier<Future<T>> request) {
         long tenantId = caller.key().tenantId();
         Verdict.Refused wait = operations.open(tenantId);

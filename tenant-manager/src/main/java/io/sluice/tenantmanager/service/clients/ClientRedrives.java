@@ -36,13 +36,13 @@ final class ClientRedrives {
         this.redrives = redrives;
     }
 
-    /** @return why not, or null */
+    /** Starts a redrive. Completes with the refusal, or with null on success. */
     Future<@Nullable Refused> begin(Requester requester, QueueAddress from, String to, int perSecond) {
         Order order = new Order(to.isEmpty() ? null : to, Long.MAX_VALUE, perSecond, List.of(), Selector.ALL);
         return change(requester, from, source -> redrives.start(source, order));
     }
 
-    /** @return why not, or null */
+    /** Stops a redrive. Completes with the refusal, or with null on success. */
     Future<@Nullable Refused> stop(Requester requester, QueueAddress from) {
         return change(requester, from, redrives::stop);
     }

@@ -24,7 +24,7 @@ final class TruncationAuditFilter {
         this.nowMs = nowMs;
     }
 
-    /** Whether this one is to be recorded. If so, the next is due in a day. */
+    /** Returns whether this truncation gets an audit record. If so, the next record is due in a day. */
     synchronized boolean take(Principal key, String stream) {
         Act act = new Act(key.tenantId(), key.label(), stream);
         Long lastMs = notedMs.get(act);

@@ -16,7 +16,7 @@ import java.util.List;
  * @param queue the queue or partition before the change
  */
 public record BacklogMerge(GroupRecord group, QueueRecord queue) {
-    /** The heap of a merged run, which may have a message key, and in a work queue has a priority too. */
+    /** The heap of one merged run, which may have a message key. In a work queue it also has a priority. */
     private static final int TOPIC_RUN_BYTES = 10;
 
     private static final int LANE_RUN_BYTES = 16;
@@ -49,7 +49,9 @@ public record BacklogMerge(GroupRecord group, QueueRecord queue) {
         return surveys.interleavedRuns(group, queue.id());
     }
 
-    /** Estimates the most heap that the merge takes if the queue has all of this storage, in very small messages. */
+    /**
+     * Estimates the maximum heap of the merge, assuming that the queue has all of this storage in very small messages.
+     */
     public long maxHeapBytes(long storageBytes) {
         return heapBytes(storageBytes / SMALL_MESSAGE_BYTES);
     }

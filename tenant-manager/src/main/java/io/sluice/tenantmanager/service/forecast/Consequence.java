@@ -29,12 +29,12 @@ public record Consequence(
         return loss(what, 0);
     }
 
-    /** Without messages it is only a note. */
+    /** Returns a loss of so many messages. With 0 messages it is only a note. */
     static Consequence loss(String what, long messages) {
         return new Consequence(what, messages != 0, messages, "", false, "", List.of());
     }
 
-    /** It drops nothing, but breaks a promise of the queue. */
+    /** Returns an effect that drops no messages but breaks a guarantee of the queue, and so needs force. */
     static Consequence risk(String what) {
         return new Consequence(what, false, 0, "", true, "", List.of());
     }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * @param ifSilent what happens to the change if the shard does not respond
  */
 record ConsequenceQuery(GroupRecord group, IfUnavailable ifSilent, Supplier<Future<List<Consequence>>> ask) {
-    /** What follows if the shard does not answer. */
+    /** The effect on the change if the shard does not respond. */
     enum IfUnavailable {
         /** The change goes ahead, since it hardly ever drops messages. */
         PASS,

@@ -55,7 +55,7 @@ public final class Consequences {
         this.shards = shards;
     }
 
-    /** Whether {@link #of} can find a loss for the command. */
+    /** Returns whether {@link #of} can find a loss for the command. */
     public boolean mayDrop(ControlCommand command) {
         boolean defines = command instanceof ControlCommand.PutGroup
                 || command instanceof ControlCommand.PutQueue
@@ -69,7 +69,7 @@ public final class Consequences {
                 || DeletionConsequences.tenantOf(command) != null;
     }
 
-    /** What the command would do now, if the offers and links in {@code unshared} were removed. */
+    /** Forecasts what the command would do now, if the offers and links in {@code unshared} were removed. */
     public Future<Forecast> of(ControlCommand command, Requester requester, Set<String> unshared) {
         ControlResult result = control.preview(command, requester.auditName(), unshared);
         if (command instanceof OffboardingCommand.PurgeTenant purge) {
@@ -116,7 +116,7 @@ public final class Consequences {
                                 items.stream().map(DeletionConsequences::erased).toList());
     }
 
-    /** The same for a valid change of exchanges, bindings or policies. */
+    /** Forecasts a valid change of exchanges, bindings or policies. */
     public Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
         List<ConsequenceQuery> questions =
                 new ArrayList<>(routes.ofRouting(group, change).toList());
@@ -139,7 +139,7 @@ public final class Consequences {
                 requester);
     }
 
-    /** For a temporary queue that gets a grace period. */
+    /** Forecasts the deletion of a temporary queue that gets a grace period. */
     public Future<Forecast> ofSoftDeletingTemporary(TenantRecord tenant, KeepingCommand.RetireItem retire) {
         List<Consequence> all = new ArrayList<>(deletions.known(retire, tenant));
         return routes.about(retire, tenant)
@@ -168,7 +168,7 @@ public final class Consequences {
                 requester);
     }
 
-    /** For a change that the control shard does not decide. */
+    /** Runs the queries for a change that the control shard does not decide, and returns their forecast. */
     public static Future<Forecast> runQueries(List<ConsequenceQuery> questions, Requester requester) {
         return runQueries(new Forecast(NO_DEFINITION, new ArrayList<>()), questions, requester);
     }
@@ -177,7 +177,10 @@ public final class Consequences {
         return Future.future(outcome -> askNext(new ArrayDeque<>(questions), begun, requester, outcome));
     }
 
-    /** One question at a time: entries of the shard wait for each. A silent shard gets no further one. */
+    /**
+     * Runs the remaining queries one at a time, because a shard applies no entries while it serves one. A shard that
+     * does not respond gets no further query.
+     */
     private static void askNext(
             ArrayDeque<ConsequenceQuery> left, Forecast forecast, Requester requester, Promise<Forecast> outcome) {
         ConsequenceQuery next = left.peek();
@@ -197,7 +200,7 @@ public final class Consequences {
         });
     }
 
-    /** Returns whether the change may go ahead without the shard's answers. */
+    /** Removes the shard's remaining queries. Returns whether the change may proceed without their responses. */
     private static boolean skipShard(int shard, ArrayDeque<ConsequenceQuery> left, Forecast forecast) {
         List<ConsequenceQuery> skipped =
                 left.stream().filter(each -> each.group().shard() == shard).toList();
@@ -229,7 +232,9 @@ public final class Consequences {
         return questions;
     }
 
-    /** The size only informs, so a silent shard does not fail the dry run. */
+    /**
+     * Describes the move of a group. Its size is only informative, so an unavailable shard does not fail the dry run.
+     */
     private Future<List<Consequence>> ofMove(TenantRecord tenant, GroupRecord group, boolean toMemory) {
         return surveys.all(group)
                 .map(found -> found.queues().stream()

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how many of the messages that a purge or deletion drops are scheduled or prepared. No depth of a queue shows
- * them, so its count would else be a surprise. Safe for any thread.
+ * Adds a note on how many of the messages that a purge or deletion drops are scheduled or prepared. A queue's depth
+ * does not include them, so the count of dropped messages would otherwise be surprising. Safe for any thread.
  */
 record DeferredNotes(ControlState state, DataShards shards) {
     private static final int MAX_QUEUES_OF_A_QUESTION = 100;
@@ -73,7 +73,7 @@ record DeferredNotes(ControlState state, DataShards shards) {
                         .map(counts -> texts.apply(counts)
                                 .map(text -> Consequence.note(subject + ": " + text))
                                 .toList())
-                        // A failure must not make the shard's other questions count as unanswered.
+                        // A failure here must not cancel the other queries to this shard.
                         .otherwise(List.of())));
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the messages that a deletion, a purge or a seek drops. Safe for any thread. */
 record DeletionConsequences(Surveys surveys) {
-    /** The tenant of which the command deletes or purges something, or null. */
+    /** Returns the name of the tenant in which the command deletes or purges something, or null. */
     static @Nullable String tenantOf(ControlCommand command) {
         boolean deletes = command instanceof KeepingCommand.RetireItem
                 || command instanceof KeepingCommand.RetireSubscription
@@ -45,7 +45,7 @@ record DeletionConsequences(Surveys surveys) {
         return deletes ? command.target().split(":", 2)[0] : null;
     }
 
-    /** What was counted before the command was made. */
+    /** Returns the losses that need no query, because their counts are in the command or in the control state. */
     List<Consequence> known(ControlCommand command, TenantRecord tenant) {
         if (command instanceof KeepingCommand.RetireItem retire) {
             String address = retire.group() + (retire.queue().isEmpty() ? "" : "/" + retire.queue());
@@ -88,7 +88,7 @@ record DeletionConsequences(Surveys surveys) {
                 .filter(DeletedItem::mayHaveMessages);
     }
 
-    /** What is erased with a deleted item. */
+    /** Returns the other soft-deleted items that are erased with this one. */
     private Stream<DeletedItem> keptIn(TenantRecord tenant, DeletedItem item) {
         if (item.isGroup()) {
             return keptQueues(tenant, item.home());
@@ -101,7 +101,7 @@ record DeletionConsequences(Surveys surveys) {
                 .filter(DeletedItem::mayHaveMessages);
     }
 
-    /** The deleted subscriptions of the queues that get another form. */
+    /** Returns the losses of the soft-deleted subscriptions that are erased because their queue's type changes. */
     List<Consequence> erasedByForm(TenantRecord after) {
         return kept(after)
                 .filter(DeletedItem::isSubscription)
@@ -114,7 +114,7 @@ record DeletionConsequences(Surveys surveys) {
                 .toList();
     }
 
-    /** They are erased with their group. */
+    /** Returns the soft-deleted items within the group, which are erased with it. */
     private Stream<DeletedItem> keptQueues(TenantRecord tenant, GroupRecord group) {
         return kept(tenant).filter(item -> !item.isGroup() && item.home().id() == group.id());
     }
@@ -187,7 +187,7 @@ record DeletionConsequences(Surveys surveys) {
         return Stream.empty();
     }
 
-    /** One question for all partitions, so that a silent one leaves the queue uncounted. */
+    /** Returns one query for all partitions, so that the whole queue is uncounted if one partition does not respond. */
     private static Stream<ConsequenceQuery> about(
             List<QueuePart> parts, Function<List<QueuePart>, Future<List<Consequence>>> ask) {
         return parts.stream().limit(1).map(first -> new ConsequenceQuery(first.group(), () -> ask.apply(parts)));
@@ -259,7 +259,7 @@ record DeletionConsequences(Surveys surveys) {
                     drop.subscription(),
                     found -> purged(found.subject, found.sum.lag()).undoneBy(found.seekBack));
         }
-        // Any message that is still on its way may be one for this subscription.
+        // Any message that is still in an outbox may be for this subscription.
         return PartitionCalls.each(
                         parts,
                         part -> surveys.inbound(part.group())
@@ -285,7 +285,10 @@ record DeletionConsequences(Surveys surveys) {
                 }));
     }
 
-    /** Only the shard knows which offset a time has. */
+    /**
+     * Returns the maximum number of messages that the seek skips. For a time, that is the whole backlog, since only the
+     * shard can map a time to an offset.
+     */
     private static long maxSkipped(SubscriptionStats found, StartPosition to) {
         return switch (to.kind()) {
             case EARLIEST -> 0;
@@ -315,7 +318,7 @@ record DeletionConsequences(Surveys surveys) {
                         .toList());
     }
 
-    /** The commands that bring a stream's subscription back to where it is. */
+    /** Returns the command lines that move a stream's subscription back to its current position. */
     private static String seeks(String tenant, List<QueuePart> parts, List<Optional<SubscriptionStats>> found) {
         List<String> commands = new ArrayList<>();
         for (int i = 0; i < parts.size() && parts.get(i).queue().form() == GroupForm.STREAM; i++) {

@@ -21,10 +21,10 @@ public record Forecast(ControlResult result, List<Consequence> consequences, Lis
     }
 
     /**
-     * Why the change must not be tried. If only this node's preview refuses it, the log decides, since the node may
-     * lag.
+     * Returns the reason why the change must not be attempted. A refusal by this node's preview alone usually does not
+     * count: the node may lag, so the control log decides.
      *
-     * @param keepMessages whether it must drop nothing
+     * @param keepMessages whether the change must drop no messages
      */
     public Optional<Refused> refusal(boolean force, boolean keepMessages) {
         if (result instanceof Refused refused) {
@@ -37,12 +37,15 @@ public record Forecast(ControlResult result, List<Consequence> consequences, Lis
                 .map(each -> refusal(each, keepMessages && each.drops()));
     }
 
-    /** Whether the shards have counted, and found no message that the change would drop. */
+    /** Returns whether the shards have counted, and found no message that the change would drop. */
     public boolean countedNothing() {
         return !consequences.isEmpty() && consequences.stream().noneMatch(Consequence::drops);
     }
 
-    /** A request that only makes a queue names no loss, so it must not harm the temporary queue of that name. */
+    /**
+     * Returns a refusal if a new queue would harm the temporary queue of the same name. A request that only creates a
+     * queue does not consent to any loss.
+     */
     public Optional<Refused> refusalOfNewQueue() {
         return consequences.stream()
                 .filter(each -> each.drops() || each.needsForce())

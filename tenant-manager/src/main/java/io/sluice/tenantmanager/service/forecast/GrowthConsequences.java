@@ -36,7 +36,10 @@ final class GrowthConsequences {
         return found;
     }
 
-    /** The bounds of a topic that grows. They may come from its policy. */
+    /**
+     * Returns the queries for the length limits of topics that get more partitions. The limits may come from a policy,
+     * which only the shard has.
+     */
     static List<ConsequenceQuery> about(DataShards shards, TenantRecord before, TenantRecord after) {
         List<ConsequenceQuery> questions = new ArrayList<>();
         for (GroupRecord group : before.homeGroups().values()) {
@@ -86,7 +89,7 @@ final class GrowthConsequences {
     private static void add(String subject, QueueRecord queue, QueueRecord next, List<Consequence> found) {
         QueueOptions options = next.options();
         boolean stream = next.form() == GroupForm.STREAM;
-        // A key stays if its hash leaves the same remainder by both counts.
+        // A message key stays in its partition if its hash has the same remainder for both partition counts.
         int staying = BigInteger.valueOf(queue.partitions())
                 .gcd(BigInteger.valueOf(next.partitions()))
                 .intValue();

@@ -54,7 +54,7 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
                 .toList();
     }
 
-    /** Whether the source is about to get the policy of its internal name, as it does in format version 5. */
+    /** Returns whether the source is about to get the policy of its internal name, as it does in format version 5. */
     private boolean isExposed(QueuePart source) {
         return begins && !source.queue().role().hasOrigin();
     }
@@ -118,7 +118,7 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         return found;
     }
 
-    /** Says when a temporary queue is deleted automatically, if ever. */
+    /** Describes when a temporary queue is deleted automatically, if ever. */
     private static Optional<String> automaticDeletion(LocalsPage.TemporaryQueueRow local, @Nullable PolicySpec policy) {
         if (local.autoDelete()) {
             return Optional.of("when its last consumer leaves");
@@ -129,7 +129,10 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
                 .map(idleMs -> "after " + idleMs + " ms without use");
     }
 
-    /** Delayed messages count too, since the policy's limits take them when they are due. */
+    /**
+     * Returns the number of messages that the policy would drop. Delayed messages count too, since the policy's limits
+     * apply to them when they are due.
+     */
     private static long droppedByPolicy(Side source, QueueOptions own, QueueSurvey.Excess excess) {
         return Math.max(
                 QueueSurvey.shortensLife(own, source.options) ? excess.expiring() : 0,
@@ -137,7 +140,10 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
                         - QueueSurvey.overflowing(own, source.messages, source.bytes));
     }
 
-    /** A merge takes only free room, so it keeps a successor with a limit full until the source is empty. */
+    /**
+     * Returns the effect of the successor's time to live and length limits. A merge uses only free capacity, so it
+     * keeps a successor with a limit full until the source is empty.
+     */
     private Optional<Consequence> ofTransfer(String subject, Side source, Side target, long ownTtlCount) {
         long lifeMs = QueueSurvey.lifeMs(target.options);
         if (source.messages > 0 && lifeMs > 0 && lifeMs <= QueueSurvey.SOON_MS) {
@@ -170,7 +176,7 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         return Optional.of(ofWaiting(full, waiting, QueueSurvey.lifeMs(source.options), ownTtlCount));
     }
 
-    /** Messages still expire while they wait for room. */
+    /** Returns the effect on the messages that wait for capacity in the successor. They can expire meanwhile. */
     private static Consequence ofWaiting(String full, long waiting, long ttlMs, long ownTtlCount) {
         if (ttlMs > 0) {
             return Consequence.loss(

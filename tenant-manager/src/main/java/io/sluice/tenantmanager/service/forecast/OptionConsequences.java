@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 record OptionConsequences(Surveys surveys) {
     private static final int MAX_SUBSCRIPTIONS = 1_000;
 
-    /** What a client may have declared for its temporary queue, and relies on. */
+    /** The options that a client may have declared for its temporary queue, and relies on. */
     private static final List<QueueOption<?>> ARGUMENTS = List.of(
             QueueOption.DEAD_LETTER_EXCHANGE,
             QueueOption.DEAD_LETTER_KEY,
@@ -88,7 +88,9 @@ record OptionConsequences(Surveys surveys) {
                                 .anyMatch(time -> after.get(time) < before.get(time)));
     }
 
-    /** Only the log has the keys, so all but the last message count. */
+    /**
+     * Returns the losses by compaction. Only the log has the message keys, so all messages but the last count as lost.
+     */
     private static List<Consequence> compacted(GroupRecord group, List<QueueSurvey.Surveyed> queues) {
         return queues.stream()
                 .filter(queue -> queue.messages() > 1)
@@ -99,14 +101,17 @@ record OptionConsequences(Surveys surveys) {
                 .toList();
     }
 
-    /** Many options decide which policy a queue gets. A pause never does. */
+    /**
+     * Returns whether the options differ in more than {@code paused}. Many options decide which policy a queue gets,
+     * but that one never does.
+     */
     private static boolean differ(QueueOptions before, QueueOptions after) {
         return !before.equals(after)
                 && !before.with(QueueOption.PAUSED, after.get(QueueOption.PAUSED))
                         .equals(after);
     }
 
-    /** One for the group, and one for each of its siblings. */
+    /** Returns one query for the home group, and one for each of its siblings. */
     List<ConsequenceQuery> ofPolicy(GroupRecord home, RoutingChange change) {
         ControlState state = surveys.state();
         TenantRecord tenant = state.has(FormatFeature.PARTITION_POLICIES) ? state.ownerOf(home.id()) : null;
@@ -140,7 +145,7 @@ record OptionConsequences(Surveys surveys) {
                 .timeout(PartitionCalls.TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Another policy may hold for the new form. */
+    /** Adds the losses by a policy, since another policy may apply to the new queue type. */
     private Future<List<Consequence>> withPolicyOfForm(List<Consequence> known, GroupRecord group, QueueRecord next) {
         return !surveys.isExact() || known.stream().anyMatch(Consequence::drops)
                 ? Future.succeededFuture(known)
@@ -179,7 +184,7 @@ record OptionConsequences(Surveys surveys) {
                                         known, group, found, unbound(found, added, undeletes))));
     }
 
-    /** In format version 5, a replaced temporary queue gets the policy of its new name. */
+    /** Adds the losses of replaced temporary queues, which in format version 5 get the policy of their new names. */
     private Future<List<Consequence>> withPoliciesOfAsideNames(
             List<Consequence> known, GroupRecord group, QueueSurvey locals, List<Long> replacedIds) {
         if (!surveys.state().has(FormatFeature.GUARDED_CHANGES)
@@ -196,7 +201,7 @@ record OptionConsequences(Surveys surveys) {
                         .toList());
     }
 
-    /** The temporary queues that are not taken over, and so lose their bindings. */
+    /** Returns the ids of the temporary queues that are not taken over, and so lose their bindings. */
     private static List<Long> unbound(QueueSurvey locals, Map<String, QueueOptions> added, boolean undeletes) {
         return locals.queues().stream()
                 .filter(local -> undeletes
@@ -206,7 +211,10 @@ record OptionConsequences(Surveys surveys) {
                 .toList();
     }
 
-    /** Results name their queue by its id, which a temporary queue loses to the definition. */
+    /**
+     * Returns the loss of results that wait in other groups' outboxes. They refer to the temporary queue by its id,
+     * which the defined queue does not keep.
+     */
     private static Stream<Consequence> orphaned(GroupRecord group, QueueSurvey.Surveyed local, long results) {
         String what = address(group, local) + ": drops " + plural(results, "result")
                 + " that wait in other groups for the local queue of that name; consume it first";
@@ -280,7 +288,10 @@ record OptionConsequences(Surveys surveys) {
         return excess.lifeMs() == 0 ? "the messages' own time to live" : "a time to live of " + excess.lifeMs() + " ms";
     }
 
-    /** Bounds and TTL both take the oldest messages, so the greater count includes the other. */
+    /**
+     * Returns the losses by length limits, time to live and idle expiry. The first two both drop the oldest messages,
+     * so the greater count includes the other.
+     */
     private static List<Consequence> excess(GroupRecord group, QueueSurvey.Surveyed queue) {
         QueueSurvey.Excess excess = queue.excess();
         List<Consequence> found = new ArrayList<>();
@@ -288,7 +299,7 @@ record OptionConsequences(Surveys surveys) {
         if (count > 0) {
             String cause =
                     address(group, queue) + ": " + (count == excess.expiring() ? expiry(excess) : "its new bound");
-            // The count may include messages that another queue or partition holds so far.
+            // The count may include messages that are still in another queue or partition.
             String part = (excess.counted() ? "" : "up to ")
                     + (count > queue.messages()
                             ? plural(count, "message")

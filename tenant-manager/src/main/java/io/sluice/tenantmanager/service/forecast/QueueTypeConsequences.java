@@ -20,7 +20,7 @@ import java.util.List;
  */
 final class QueueTypeConsequences {
 
-    /** Only so many subscriptions are named. */
+    /** The maximum number of subscriptions that are listed by name. */
     private static final int MAX_NAMED = 5;
 
     private final String address;
@@ -31,16 +31,16 @@ final class QueueTypeConsequences {
 
     private final long heldBytes;
 
-    /** The part of {@code held} that waits in outboxes. Any subscription may get it. */
+    /** The part of {@code stored} that waits in outboxes. Any subscription may get these messages. */
     private final long waiting;
 
-    /** The scheduled and prepared messages, which are no part of {@code held}. */
+    /** The number of scheduled and prepared messages, which are not part of {@code stored}. */
     private final long deferred;
 
     private final List<SubscriptionStats> subscriptions;
     private final List<Consequence> found = new ArrayList<>();
 
-    /** @param subscriptions the named ones; if some are missing, the result errs towards a loss */
+    /** @param subscriptions the named subscriptions; if some are missing, the result overstates the loss */
     QueueTypeConsequences(
             String address,
             QueueOptions before,
@@ -53,7 +53,7 @@ final class QueueTypeConsequences {
         this.after = after;
         this.stats = details.stats();
         this.subscriptions = subscriptions;
-        // The depth of a stream or a state queue includes what its consumers have.
+        // The depth of a stream or a state queue includes its unacked messages.
         boolean retains =
                 before.get(QueueOption.FORM) == GroupForm.STREAM || before.get(QueueOption.FORM) == GroupForm.STATE;
         this.waiting = Math.max(arriving.messages(), details.figures().getOrDefault("refilling", 0L));
@@ -88,7 +88,7 @@ final class QueueTypeConsequences {
             widenedSubscription();
         }
         if (to == GroupForm.STATE) {
-            // First, since a refusal names only one loss, and no depth shows these messages.
+            // This comes first, since a refusal names only one loss, and the depth does not show these messages.
             if (deferred > 0) {
                 loss(
                         deferred,
@@ -96,7 +96,7 @@ final class QueueTypeConsequences {
                                 + "; those without a key are dropped when they are due or committed:"
                                 + " list and decide them first");
             }
-            // Also if it is empty at this moment: its producers may fill it before the change arrives.
+            // This applies even to an empty queue: its producers may fill it before the change arrives.
             loss(held, "messages without a key, and all but the newest of each key, are dropped");
             note("publishes without a key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
@@ -104,7 +104,7 @@ final class QueueTypeConsequences {
         } else if (from == GroupForm.STATE && to == GroupForm.TOPIC) {
             unroutedValues();
         }
-        // A work queue's messages become a durable subscription, whose unacked messages no bound then removes.
+        // A work queue's messages become a durable subscription, whose unacked messages no limit then removes.
         if (from != GroupForm.WORK || to != GroupForm.STREAM || !after.get(QueueOption.KEEP_UNACKED)) {
             bounds(to);
         }
@@ -213,7 +213,7 @@ final class QueueTypeConsequences {
         found.add(Consequence.note(address + ": " + what));
     }
 
-    /** @param messages how many at most */
+    /** @param messages the maximum number of dropped messages */
     private void loss(long messages, String what) {
         found.add(Consequence.loss(address + ": " + what, messages).needingForce());
     }

@@ -39,7 +39,11 @@ record RouteConsequences(Surveys surveys) {
         return Stream.empty();
     }
 
-    /** @param queue empty for the group. Only a home group has exchanges. */
+    /**
+     * Returns the query for the deletion of a queue or group. Only a home group has exchanges.
+     *
+     * @param queue empty for the whole group
+     */
     private Stream<ConsequenceQuery> ofDeleting(TenantRecord tenant, String groupName, String queue) {
         return Stream.ofNullable(tenant.groups().get(groupName))
                 .map(group -> queue.isEmpty() ? ofGroup(group) : ofQueue(group, queue));
@@ -55,14 +59,14 @@ record RouteConsequences(Surveys surveys) {
                                 count)));
     }
 
-    /** Of a defined queue, or else of a local one. */
+    /** Returns the query for the defined queue of that name, or else for the temporary one. */
     ConsequenceQuery ofQueue(GroupRecord group, String queue) {
         QueueRecord defined = group.queues().get(queue);
         long id = defined == null ? LocalQueueIds.of(group.id(), queue) : defined.id();
         return new ConsequenceQuery(group, () -> ofQueues(group, List.of(id)));
     }
 
-    /** For queues that lose their bindings. */
+    /** Counts the messages that are at risk when these queues lose their bindings. */
     Future<List<Consequence>> ofQueues(GroupRecord group, List<Long> queueIds) {
         return queueIds.isEmpty()
                 ? Future.succeededFuture(List.of())

@@ -10,7 +10,7 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tells which links a deletion stops, and which links miss the messages of a purge. */
+/** Adds to a forecast the links that a deletion stops, and the links that miss the messages of a purge. */
 record ShareConsequences(Shares shares, TenantRecord before) {
 
     Forecast addTo(Forecast forecast, ControlCommand command) {

@@ -43,7 +43,7 @@ record SinkConsequences(DataShards shards) {
         return questions;
     }
 
-    /** The queues that get partitions or another form, as they will be. */
+    /** Returns the new records of the unpartitioned queues that get partitions or another queue type. */
     private static List<QueueRecord> stopping(GroupRecord group, TenantRecord after) {
         return after.groups().getOrDefault(group.name(), group).queues().values().stream()
                 .filter(next -> {
@@ -105,7 +105,10 @@ record SinkConsequences(DataShards shards) {
                 });
     }
 
-    /** The consumer of a work queue has no name, but a sink is its only one. */
+    /**
+     * Returns the sinks that the change of this queue stops. The consumer of a work queue has no name, so any sole
+     * consumer may be a sink.
+     */
     private Future<List<Consequence>> ofQueue(GroupRecord group, QueueRecord next, Set<String> running) {
         String subject = group.name() + "/" + next.name() + ": ";
         String why = next.partitions() > 1

@@ -57,7 +57,7 @@ public record UseFinding(String item, String what, boolean known, Kind kind, Str
         return "last used " + span(idleMs) + " ago";
     }
 
-    /** The clock of a suspended tenant's groups stands still. */
+    /** Describes the last use in a suspended tenant, whose groups' idle clocks are stopped. */
     public static String lastUsedBeforeSuspension(long idleMs) {
         return "last used " + span(idleMs) + " before the tenant's suspension";
     }

@@ -37,7 +37,10 @@ public final class ContentCounter {
         this.shards = shards;
     }
 
-    /** Counts the groups on disk. Empty if a shard does not answer in time, which must not hold up a deletion. */
+    /**
+     * Counts the contents of the tenant's groups on disk. The result is empty if a shard does not respond in time,
+     * which must not block a deletion.
+     */
     public Future<Optional<TenantContents>> count(TenantRecord tenant) {
         Future<TenantContents> total =
                 delayed(tenant).compose(count -> inOutboxes(tenant).map(sum -> sum.plus(count, 0)));
@@ -52,7 +55,9 @@ public final class ContentCounter {
         return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).map(Optional::of).otherwise(Optional.empty());
     }
 
-    /** The heap that the tenant's groups on disk take in their shards, or 0 if a shard does not answer in time. */
+    /**
+     * Returns the heap that the tenant's groups on disk use in their shards, or 0 if a shard does not respond in time.
+     */
     public Future<Long> heapBytes(TenantRecord tenant) {
         Surveys surveys = new Surveys(state, shards);
         Future<Long> total = Future.succeededFuture(0L);
@@ -69,7 +74,10 @@ public final class ContentCounter {
         return total.timeout(WAIT_MS, TimeUnit.MILLISECONDS).otherwise(0L);
     }
 
-    /** Messages count in the order in which they move: from delayed exchanges through outboxes to queues. */
+    /**
+     * Counts the messages of delayed exchanges. These are counted first, then outboxes, then queues, which is the order
+     * in which messages move.
+     */
     private Future<Long> delayed(TenantRecord tenant) {
         Surveys surveys = new Surveys(state, shards);
         Future<Long> total = Future.succeededFuture(0L);
@@ -105,7 +113,10 @@ public final class ContentCounter {
                 .compose(sum -> addQueues(sum, group, ids.subList(end, ids.size())));
     }
 
-    /** Only a survey has the bytes of scheduled and prepared messages, so it counts the bytes of their queues. */
+    /**
+     * Adds the queues' statistics to the sum. For queues with scheduled or prepared messages it gets the bytes from a
+     * survey, since only that includes them.
+     */
     private Future<TenantContents> addReports(TenantContents before, GroupRecord group, Map<Long, Report> reports) {
         TenantContents sum = before;
         List<QueueSurvey.Proposed> deferring = new ArrayList<>();

@@ -18,7 +18,7 @@ import java.util.Map;
 public record ExpiryReport(List<ExpiryPage.Row> rows, boolean complete) {
     private static final int MAX_ROWS = 1_000;
 
-    /** The partitions of a queue make one row. */
+    /** Merges the rows of each queue's partitions into one row. */
     public ExpiryReport {
         Map<String, ExpiryPage.Row> byQueue = new LinkedHashMap<>();
         for (ExpiryPage.Row row : rows) {

@@ -33,7 +33,11 @@ public final class ExpiryReports {
         this.state = state;
     }
 
-    /** One queue of a group. @param queueId 0 for all of its queues */
+    /**
+     * One queue of a group, or the whole group.
+     *
+     * @param queueId 0 for all queues of the group
+     */
     public record Scope(GroupRecord group, long queueId) {
         public static List<Scope> of(TenantRecord tenant) {
             return tenant.groups().values().stream()
@@ -50,7 +54,9 @@ public final class ExpiryReports {
         }
     }
 
-    /** Never fails: a silent shard must not keep a tenant out. */
+    /**
+     * Collects the report. The future never fails, because an unavailable shard must not prevent a tenant's resumption.
+     */
     public Future<ExpiryReport> report(List<Scope> scopes) {
         if (!state.has(FormatFeature.EXPIRY_HOLDS)) {
             return Future.succeededFuture(new ExpiryReport(List.of(), false));
@@ -77,7 +83,7 @@ public final class ExpiryReports {
         return Future.future(done -> next(scopes.iterator(), step, done));
     }
 
-    /** A chain of futures would take a stack as deep as the number of groups. */
+    /** Runs the step for the next scope. A chain of futures would need a stack as deep as the number of groups. */
     private static void next(Iterator<Scope> scopes, Function<Scope, Future<Void>> step, Promise<Void> done) {
         if (scopes.hasNext()) {
             step.apply(scopes.next()).onFailure(done::fail).onSuccess(one -> next(scopes, step, done));

@@ -46,7 +46,7 @@ public final class HomePolicies {
         this.everHadAny = everHadAny;
     }
 
-    /** Reads them, and applies {@code use} off the event loop, since matching many names takes long. */
+    /** Reads the policies, and applies {@code use} to them off the event loop, since matching many names takes long. */
     public static <T> Future<T> read(DataShards shards, GroupRecord home, Function<HomePolicies, T> use) {
         return pages(shards, home, 0, new ArrayList<>()).compose(policies -> {
             var context = Vertx.currentContext();
@@ -60,7 +60,7 @@ public final class HomePolicies {
         PolicyPage.Query query = new PolicyPage.Query(home.id(), afterId, AT_ONCE);
         return PartitionCalls.withTimeout(home, shards.ask(home.shard(), ShardQuestion.HOME_POLICIES, query))
                 .compose(page -> {
-                    // A new group has no policy yet. Any other one has just moved.
+                    // A new group has no policy yet. If a ready group is missing, it has just moved.
                     if (!page.found() && home.ready()) {
                         return Future.failedFuture("group " + home.name() + " is not in shard " + home.shard());
                     }
@@ -77,7 +77,7 @@ public final class HomePolicies {
         return everHadAny;
     }
 
-    /** As they would be after that change of a policy. */
+    /** Returns the policies as they would be after that change. */
     public HomePolicies after(RoutingChange change) {
         List<Ranked> all = new ArrayList<>(ranked);
         if (change instanceof RoutingChange.PutPolicy put) {
@@ -89,7 +89,7 @@ public final class HomePolicies {
         return new HomePolicies(all, true);
     }
 
-    /** The policy that each partition of the queue has. */
+    /** Returns the policy that applies to each partition of the queue, or null. */
     public @Nullable PolicySpec choose(QueueRecord queue, QueueOptions own) {
         Ranked first = strongest(queue, own);
         boolean applies =
@@ -97,13 +97,13 @@ public final class HomePolicies {
         return first != null && applies ? queue.role().restrict(first.spec) : null;
     }
 
-    /** The queue's options with those of its policy. */
+    /** Returns the queue's options, including those from its policy. */
     public QueueOptions effective(QueueRecord queue) {
         PolicySpec policy = choose(queue, queue.options());
         return policy == null ? queue.options() : policy.over(queue.options());
     }
 
-    /** The policy that would change the queue if it had no partitions, but was put before format version 5. */
+    /** Returns the policy that would change the queue if it had no partitions, but was put before format version 5. */
     public @Nullable PolicySpec skippedOldPolicy(QueueRecord queue, QueueOptions own) {
         Ranked first = strongest(queue, own);
         return first != null && !first.reaches && !first.spec.over(own).equals(own) ? first.spec : null;

@@ -20,15 +20,19 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A new or changed declaration of a subscription. It changes the subscription's filter or selector if the subscription
- * exists with others. Only the shards can tell that, since consumers create subscriptions too. Safe for any thread.
+ * A new or changed declaration of a subscription. If the subscription already exists with another filter or selector,
+ * the declaration changes these. Only the shards can determine that, since consumers create subscriptions too. Safe for
+ * any thread.
  */
 public final class MatchChange {
     private final List<QueuePart> parts;
     private final QueueRecord after;
     private final String name;
 
-    /** The partitions usually have the same filter and selector, and parsing and proving them is costly. */
+    /**
+     * Caches the comparisons. The partitions usually have the same filter and selector, and parsing and comparing them
+     * is costly.
+     */
     private final Map<Present, Relation> relations = new ConcurrentHashMap<>();
 
     private record Present(String filter, String where) {}

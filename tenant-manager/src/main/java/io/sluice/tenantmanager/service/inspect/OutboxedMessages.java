@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 public record OutboxedMessages(Map<Long, Arriving> byQueue) {
     private static final OutboxedMessages NONE = new OutboxedMessages(Map.of());
 
-    /** For a shard in which only an erased group can have left outboxes. It must not hold up the tenant's changes. */
+    /**
+     * The timeout for a shard without groups of the tenant, where only an erased group can have left outboxes. Such a
+     * shard must not block the tenant's changes.
+     */
     private static final long OTHER_SHARD_WAIT_MS = 500;
 
     static Future<OutboxedMessages> at(GroupRecord group, ControlState state, DataShards shards) {
@@ -52,7 +55,10 @@ public record OutboxedMessages(Map<Long, Arriving> byQueue) {
         return loads(tenant, targets, state, shards).map(loads -> of(tenant, home, group, loads));
     }
 
-    /** See {@link OutboxLoads.Query}. Fails if a shard with a group of the tenant does not answer. */
+    /**
+     * Reads the outboxes of all shards; see {@link OutboxLoads.Query}. Fails if a shard with a group of the tenant does
+     * not respond.
+     */
     static Future<List<OutboxLoads.Load>> loads(
             TenantRecord tenant, List<Long> toGroupIds, ControlState state, DataShards shards) {
         OutboxLoads.Query query = new OutboxLoads.Query(tenant.id(), toGroupIds);

@@ -20,7 +20,7 @@ public final class PartitionCalls {
 
     private PartitionCalls() {}
 
-    /** Names the group that did not answer. */
+    /** The failure of a call, with the group whose shard did not respond. */
     public static final class NoResponse extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -32,7 +32,10 @@ public final class PartitionCalls {
         }
     }
 
-    /** The answers in the order of the parts. If a shard is silent, it fails after the others have had their calls. */
+    /**
+     * Returns the responses in the order of the parts. If a shard does not respond, the future fails after the calls to
+     * the other shards have ended.
+     */
     public static <T> Future<List<T>> each(List<QueuePart> parts, Function<QueuePart, Future<T>> call) {
         return each(parts, QueuePart::group, call);
     }
@@ -57,7 +60,7 @@ public final class PartitionCalls {
         return attributeFailure(group, answer.timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS));
     }
 
-    /** If the answer fails, {@code Requester.shardUnavailable} names this group. */
+    /** Wraps a failure in {@link NoResponse}, so that {@code Requester.shardUnavailable} names this group. */
     public static <T> Future<T> attributeFailure(GroupRecord group, Future<T> answer) {
         return answer.recover(failure -> Future.failedFuture(new NoResponse(group, failure)));
     }

@@ -18,29 +18,35 @@ import java.util.stream.Collectors;
 
 /** Reads the statistics of partitions and of their subscriptions from the shards. Safe for any thread. */
 public record PartitionStats(DataShards shards) {
-    /** Each question holds up its shard for a moment. */
+    /** The maximum number of queues in one query, since each query blocks its shard briefly. */
     private static final int AT_ONCE = 100;
 
-    /** By queue id. Never fails: one silent shard must not hide the queues of the others. */
+    /**
+     * Returns the reports that the shards provide, by queue id. The future never fails, because one unavailable shard
+     * must not hide the queues of the others.
+     */
     public Future<Map<Long, Report>> available(List<QueuePart> parts) {
         Map<Long, Report> found = new ConcurrentHashMap<>();
         return collect(parts, found).transform(asked -> Future.succeededFuture(found));
     }
 
-    /** By queue id, without those that their shard does not know. Fails if a shard is silent. */
+    /**
+     * Returns the reports by queue id, without the queues that their shard does not have. Fails if a shard does not
+     * respond.
+     */
     public Future<Map<Long, Report>> known(List<QueuePart> parts) {
         Map<Long, Report> found = new ConcurrentHashMap<>();
         return collect(parts, found).map(found);
     }
 
-    /** In the order of the parts. Fails if one is missing. */
+    /** Returns the reports in the order of the parts. Fails if one is missing. */
     public Future<List<Report>> all(List<QueuePart> parts) {
         return known(parts)
                 .map(found -> allOf(parts, found)
                         .orElseThrow(() -> new IllegalStateException("a shard does not know the queue")));
     }
 
-    /** Empty if one is missing, since a sum of the others would be too low. */
+    /** Returns the parts' reports, or nothing if one is missing, since a sum of the others would be too low. */
     public static Optional<List<Report>> allOf(List<QueuePart> parts, Map<Long, Report> found) {
         List<Report> reports = parts.stream()
                 .map(part -> found.get(part.queue().id()))
@@ -72,7 +78,7 @@ public record PartitionStats(DataShards shards) {
                         .toList());
     }
 
-    /** As {@link DataShards#subscriptions}, over all these parts. */
+    /** Lists subscriptions like {@link DataShards#subscriptions}, with their statistics summed over these parts. */
     public Future<List<SubscriptionStats>> subscriptions(List<QueuePart> parts, String after, int max) {
         NavigableMap<String, SubscriptionStats> first = new TreeMap<>();
         return PartitionCalls.each(

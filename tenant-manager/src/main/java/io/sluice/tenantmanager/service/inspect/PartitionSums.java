@@ -72,7 +72,7 @@ public final class PartitionSums {
                 one.deadLettersRefused() + other.deadLettersRefused());
     }
 
-    /** A partition that had nothing to send does not count. */
+    /** Combines the redrive statuses of two partitions. A partition that had nothing to send does not count. */
     private static @Nullable RedriveStatus plus(@Nullable RedriveStatus one, @Nullable RedriveStatus other) {
         if (one == null || other == null) {
             return one == null ? other : one;
@@ -89,7 +89,7 @@ public final class PartitionSums {
                 other.running() || one.state() == RedriveState.ENDED ? other.state() : one.state());
     }
 
-    /** The sum has a mode only if both partitions have that mode. */
+    /** Combines a subscription's statistics from two partitions. The sum has a mode only if both have that mode. */
     public static SubscriptionStats plus(SubscriptionStats one, SubscriptionStats other) {
         return new SubscriptionStats(
                 one.name(),

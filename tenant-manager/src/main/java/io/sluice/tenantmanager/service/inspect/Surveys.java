@@ -57,7 +57,7 @@ public record Surveys(ControlState state, DataShards shards) {
         return OutboxedMessages.at(group, state, shards);
     }
 
-    /** All queues of the group, also local and hidden ones. */
+    /** Surveys all queues of the group, including temporary and hidden ones. */
     public Future<QueueSurvey> all(GroupRecord group) {
         return isExact()
                 ? pages(group, List.of(), new byte[0], 0)
@@ -69,7 +69,11 @@ public record Surveys(ControlState state, DataShards shards) {
                         .compose(defined -> locals(group, "", any -> true).map(locals -> join(defined, locals)));
     }
 
-    /** One answer for each partition. @param deletionId see {@link SubscriptionSurvey.Query} */
+    /**
+     * Surveys a subscription, and returns one result for each partition.
+     *
+     * @param deletionId see {@link SubscriptionSurvey.Query}
+     */
     public Future<List<SubscriptionSurvey>> subscription(List<QueuePart> parts, String name, long deletionId) {
         return PartitionCalls.each(
                 parts,
@@ -80,12 +84,16 @@ public record Surveys(ControlState state, DataShards shards) {
                                 part.group().id(), part.queue().id(), name, deletionId))));
     }
 
-    /** It has no row if the shard does not know the queue. */
+    /** Surveys one queue. The result has no row if the shard does not have the queue. */
     public Future<QueueSurvey> one(GroupRecord group, long queueId) {
         return some(group, List.of(QueueSurvey.Proposed.unchanged(queueId)));
     }
 
-    /** @param queues only defined ones, or only local ones */
+    /**
+     * Surveys these queues with their proposed options.
+     *
+     * @param queues either only defined queues, or only temporary ones
+     */
     public Future<QueueSurvey> some(GroupRecord group, List<QueueSurvey.Proposed> queues) {
         if (!isExact() && queues.stream().anyMatch(queue -> LocalQueueIds.isLocal(queue.queueId()))) {
             return locals(
@@ -100,7 +108,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 : inParts(group, queues, new byte[0]);
     }
 
-    /** Null unless it is a sibling whose queues take policies. */
+    /** Returns the home group of a sibling group whose queues take policies, and otherwise null. */
     private @Nullable GroupRecord homeOf(GroupRecord group) {
         TenantRecord tenant = group.holdsPartitions() && state.has(FormatFeature.PARTITION_POLICIES)
                 ? state.ownerOf(group.id())
@@ -108,7 +116,10 @@ public record Surveys(ControlState state, DataShards shards) {
         return tenant == null ? null : tenant.groups().get(Partitions.home(group.name()));
     }
 
-    /** A sibling knows only the policies that its queues have, so it is told which one they would get. */
+    /**
+     * Groups the queues by the policy that they would get. The query must name that policy, because a sibling group
+     * stores only the policies that its queues have now.
+     */
     private static Map<RoutingChange, List<QueueSurvey.Proposed>> byPolicy(
             GroupRecord sibling, List<QueueSurvey.Proposed> queues, HomePolicies policies) {
         Map<Long, QueueSurvey.Proposed> wanted =
@@ -129,7 +140,7 @@ public record Surveys(ControlState state, DataShards shards) {
         return policy == null ? new RoutingChange.DeletePolicy("") : new RoutingChange.PutPolicy(policy);
     }
 
-    /** One partition of a deleted queue, as it would return with that record. */
+    /** Surveys one partition of a soft-deleted queue as if it were undeleted with that record. */
     public Future<QueueSurvey> afterUndelete(QueuePart part, String formerName) {
         GroupRecord group = part.group();
         QueueRecord queue = part.queue();
@@ -151,7 +162,11 @@ public record Surveys(ControlState state, DataShards shards) {
         return policy.compose(change -> pages(group, proposed, change, 0, subject, inbound(group)));
     }
 
-    /** All queues of a deleted group. @param restored its tenant after the undeletion */
+    /**
+     * Surveys all queues of a soft-deleted group.
+     *
+     * @param restored the group's tenant after the undeletion
+     */
     public Future<QueueSurvey> afterUndelete(GroupRecord group, TenantRecord restored) {
         return pages(
                 group,
@@ -215,7 +230,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 : Future.succeededFuture(UNCOUNTED);
     }
 
-    /** For a subject that depends on no change. Like the next method, it finds 0 before format version 5. */
+    /** Counts the messages of a subject that depends on no change. Finds 0 before format version 5. */
     public Future<Long> count(GroupRecord group, QueueSurvey.Subject subject) {
         return count(group, subject, List.of(), new byte[0], 0);
     }

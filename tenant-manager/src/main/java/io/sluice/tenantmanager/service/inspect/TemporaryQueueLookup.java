@@ -18,7 +18,7 @@ public final class TemporaryQueueLookup {
 
     private TemporaryQueueLookup() {}
 
-    /** The temporary queue that has this valid name. */
+    /** Returns the temporary queue with this name, which must be valid. */
     public static Future<Optional<LocalsPage.TemporaryQueueRow>> find(
             ControlState state, DataShards shards, GroupRecord group, String name) {
         if (!state.has(FormatFeature.LOCAL_QUEUES)) {
@@ -29,7 +29,7 @@ public final class TemporaryQueueLookup {
                         rows.stream().filter(row -> row.name().equals(name)).findFirst());
     }
 
-    /** The first temporary queues whose names follow {@code after}. */
+    /** Returns the first temporary queues whose names follow {@code after}. */
     public static Future<List<LocalsPage.TemporaryQueueRow>> page(
             DataShards shards, GroupRecord group, String after, int max) {
         return shards.ask(group.shard(), ShardQuestion.LOCALS, new LocalsPage.Query(group.id(), false, after, 0, max))

@@ -15,12 +15,12 @@ import java.util.function.Predicate;
  * Reads Kafka transactions from their home groups. A future fails if the shard does not respond. Safe for any thread.
  */
 public record TransactionReader(ControlState state, DataShards shards) {
-    /** The oldest first. */
+    /** Returns a page of unfinished transactions, oldest first. */
     public Future<TransactionPage> unfinished(GroupRecord home, TransactionPage.Cursor after, int max) {
         return ask(home, TransactionPage.Query.unfinished(home.id(), after, max));
     }
 
-    /** The oldest unfinished transaction that passes the test. */
+    /** Returns the oldest unfinished transaction that passes the test. */
     public Future<Optional<TransactionPage.Row>> first(GroupRecord home, Predicate<TransactionPage.Row> test) {
         return first(home, TransactionPage.Cursor.NONE, Integer.MAX_VALUE, test);
     }
@@ -50,7 +50,10 @@ public record TransactionReader(ControlState state, DataShards shards) {
                 : Future.succeededFuture(TransactionPage.EMPTY);
     }
 
-    /** For errors and audit records, which reach terminals and logs. */
+    /**
+     * Quotes a transactional id and replaces its control characters, because errors and audit records reach terminals
+     * and logs.
+     */
     public static String quote(String id) {
         return "'" + id.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ") + "'";
     }

@@ -45,7 +45,10 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
         return losses;
     }
 
-    /** Revocations are left out: each names the clients that it is meant to lock out. */
+    /**
+     * Returns the login rules whose clients lose access. Revocations are left out, because each names the clients that
+     * it is meant to lock out.
+     */
     static List<AccessLoss> ofLogins(TenantRecord tenant, ClientTrust before, ClientTrust after) {
         List<AccessLoss> losses = new ArrayList<>();
         for (ClientTrust.Rule rule : before.rules()) {
@@ -59,7 +62,10 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
         return losses;
     }
 
-    /** The first rule that matches gives the permissions, so a rule that newly comes before can take some away. */
+    /**
+     * Describes what the rule's clients lose, if anything; an empty text means all access. The first matching rule
+     * gives the permissions, so a rule that newly precedes this one can take some away.
+     */
     static Optional<String> loss(ClientTrust.Rule rule, ClientTrust before, ClientTrust after) {
         if (rule.by().equals(ClientTrust.JWT) && !acceptsAllOf(after.jwt(), before.jwt())) {
             return Optional.of(", whose issuer changes,");

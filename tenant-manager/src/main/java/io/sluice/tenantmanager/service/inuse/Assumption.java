@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The changes that a dry run treats as made, because they precede its own change in a run of {@code apply}. Immutable.
  *
  * @param plan the limits of the tenant's plan, or null for those that the plan has now
- * @param groups by the names of home groups
+ * @param groups the assumed changes of each home group, by its name
  * @param unshared the removed offers as {@code GROUP/QUEUE/READER}, and the removed links by their names
  */
 public record Assumption(@Nullable LimitSettings plan, Map<String, InGroup> groups, Set<String> unshared) {

@@ -76,7 +76,10 @@ final class BindingCover {
         return List.of(new Messages(ANY_WORDS, true, type == ExchangeType.HEADERS ? conditions(binding) : Map.of()));
     }
 
-    /** A delayed exchange on the way would hold the messages back, so the search does not enter one. */
+    /**
+     * Returns whether the other bindings route the messages to the goal's destination. The search does not enter a
+     * delayed exchange, which would delay them.
+     */
     private boolean reaches(Messages messages, BindingSpec goal) {
         Set<String> seen = new TreeSet<>(Set.of(goal.source()));
         ArrayDeque<ExchangeSpec> open = new ArrayDeque<>(List.of(Objects.requireNonNull(exchanges.get(goal.source()))));

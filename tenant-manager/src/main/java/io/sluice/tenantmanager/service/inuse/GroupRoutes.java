@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the shard at most once. Its futures fail if the shard does not respond. Safe for any thread.
  */
 final class GroupRoutes {
-    /** Further exchanges and bindings are not read. */
+    /** The maximum number of exchanges, and of bindings, that are read. */
     static final int MAX_ITEMS = 20_000;
 
     /** The use of further exchanges with the same queue behind their alternate exchange is not examined. */
@@ -224,7 +224,7 @@ final class GroupRoutes {
         return remaining.values();
     }
 
-    /** A binding may name its queue by the alias. */
+    /** Returns the binding with the stored name of its queue, since a binding may name the queue by its alias. */
     private static BindingSpec stored(BindingSpec binding) {
         return binding.toExchange() ? binding : binding.withDestination(MappedNames.queue(binding.destination()));
     }

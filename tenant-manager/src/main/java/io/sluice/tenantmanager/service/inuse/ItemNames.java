@@ -47,7 +47,7 @@ final class ItemNames {
         return of("subscription", tenant, path.toArray(String[]::new));
     }
 
-    /** A hash tells bindings apart that differ only in their arguments. */
+    /** Returns the name of a binding. A hash distinguishes bindings that differ only in their arguments. */
     static String binding(String tenant, String group, BindingSpec binding) {
         String destination =
                 binding.toExchange() ? "exchange:" + binding.destination() : MappedNames.queue(binding.destination());

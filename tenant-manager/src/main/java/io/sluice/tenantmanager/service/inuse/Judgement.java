@@ -4,9 +4,9 @@ import io.sluice.tenantmanager.service.forecast.UseFinding;
 import java.util.List;
 
 /**
- * The result of comparing one change with the use of its object.
+ * The verdict on whether one change of a setting harms its queue or tenant, given their recent use.
  *
- * @param reason the evidence, with its numbers, for people
+ * @param reason the evidence with its numbers, as text for people
  */
 record Judgement(Level level, String reason) {
     static final Judgement HARMLESS = new Judgement(Level.HARMLESS, "");
@@ -35,19 +35,19 @@ record Judgement(Level level, String reason) {
         return new Judgement(Level.HARMFUL, reason);
     }
 
-    /** For a change that harms any object in use. */
+    /** Returns the verdict for a change that harms any object in use. */
     static Judgement inUse(UseFinding finding) {
         return finding.known() ? harmful(finding.what()) : unknown(finding.what());
     }
 
-    /** For a change whose object could not be examined. */
+    /** Returns the verdict for a change whose object could not be examined. */
     static Judgement unjudged(HarmRule rule) {
         return rule.check() == HarmRule.Check.WARNING || rule.check() == HarmRule.Check.BROKER
                 ? warning(Searches.NO_RESPONSE)
                 : unknown(Searches.NO_RESPONSE);
     }
 
-    /** Compares a limit with the greatest use. */
+    /** Compares a limit with the peak use. A limit below the use is harmful, and one close above it gets a warning. */
     static Judgement of(long limit, long used, String evidence) {
         if (limit < used) {
             return harmful(evidence);
@@ -55,7 +55,7 @@ record Judgement(Level level, String reason) {
         return limit < HEADROOM * used ? warning(evidence) : HARMLESS;
     }
 
-    /** Returns the graver of the two, or this one if they are equally grave. */
+    /** Returns the more severe of the two verdicts, or this one if they are equally severe. */
     Judgement or(Judgement other) {
         return other.level.compareTo(level) > 0 ? other : this;
     }

@@ -50,7 +50,10 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
         return amounts(plan, own, false).getOrDefault(new Slot(LimitScopes.TENANT, limit), Amount.UNLIMITED);
     }
 
-    /** A permanent rule sorts before the temporary rule that hides it. */
+    /**
+     * Returns the effective amounts. A later entry replaces an earlier one, and a permanent rule sorts before the
+     * temporary rule that hides it.
+     */
     private static Map<Slot, Amount> amounts(LimitSettings plan, LimitSettings own, boolean permanent) {
         Map<Slot, Amount> amounts = new LinkedHashMap<>();
         for (LimitSettings each : List.of(plan, own)) {

@@ -50,7 +50,7 @@ record LimitHarms(
         ControlService control, ShardUseSearch uses, Samples samples, LongFunction<Usage> usage, KeyUseList keys) {
     private static final String OVER_RATE = "overRate";
 
-    /** The rule of a larger group is compared with the whole tenant's rate. */
+    /** A rule for a group with more partitions than this is compared with the whole tenant's rate. */
     private static final int MAX_PARTITIONS = 200;
 
     Future<List<UseFinding>> ofTenant(TenantRecord before, TenantRecord after, Assumption assumed) {
@@ -76,7 +76,10 @@ record LimitHarms(
         return Searches.all(searches);
     }
 
-    /** A changed subscription of a topic stores the backlog that it shares with others a second time. */
+    /**
+     * Compares the storage quota with the copies that new filters cause. A changed subscription of a topic stores a
+     * second copy of the backlog that it shares with others.
+     */
     private Future<List<UseFinding>> ofCopies(TenantRecord tenant, List<MatchChange> matches, long quotaBytes) {
         List<MatchChange> copying = new ArrayList<>();
         Future<Long> total = Future.succeededFuture(0L);
@@ -165,7 +168,10 @@ record LimitHarms(
                 .orElse(Judgement.HARMLESS);
     }
 
-    /** All tenants of a plan share an item, so that one request can allow a change for hundreds of them. */
+    /**
+     * Names the items of findings. All tenants of a plan share an item, so that one request can allow a change for
+     * hundreds of them.
+     */
     private record Naming(String tenant, @Nullable String plan) {
         List<UseFinding> findings(LimitChange change, Judgement judgement) {
             String path = change.limit().label() + (change.isOfTenant() ? "" : "/" + change.scope());
@@ -236,7 +242,10 @@ record LimitHarms(
         };
     }
 
-    /** The shards still have the stored bytes and the time of the last use. Clients may not have returned yet. */
+    /**
+     * Judges a limit shortly after this node's start, when clients may not have reconnected yet. It uses the stored
+     * bytes and the time of the last use, which the shards still have.
+     */
     private Future<Judgement> afterStart(TenantRecord tenant, LimitChange change, Peak peak) {
         List<GroupRecord> groups =
                 tenant.groups().values().stream().filter(GroupRecord::ready).toList();
@@ -295,7 +304,10 @@ record LimitHarms(
                         .map(survey -> ShardUseSearch.temporaryQueues(group, survey));
     }
 
-    /** A stream does not count the messages that clients fetch by offset, so only the tenant's peak has them. */
+    /**
+     * Compares a rule with the rates of these queues. A stream does not count the messages that clients fetch by
+     * offset, so its delivery limits are compared with the tenant's peak.
+     */
     private Future<Judgement> ofParts(
             LimitChange change, Peak peak, List<QueuePart> defined, List<QueuePart> temporary) {
         List<QueuePart> parts =
@@ -313,7 +325,10 @@ record LimitHarms(
                 .map(load -> ofQueues(change, peak, load).or(ended));
     }
 
-    /** Queues count their messages by the minute. Shorter peaks are estimated as their share of the tenant's. */
+    /**
+     * Compares a rule with the queues' load. Queues count their messages by the minute, so shorter peaks are estimated
+     * from the queues' share of the tenant's traffic.
+     */
     private static Judgement ofQueues(LimitChange change, Peak peak, QueueLoad load) {
         ToLongFunction<QueuePast.Point> count = change.countsPublishes() ? QueuePast.Point::in : QueuePast.Point::out;
         long size = change.countsBytes() ? load.averageBytes(peak.averageBytes()) : 1;
@@ -327,7 +342,10 @@ record LimitHarms(
                 .or(change.judgeRate(peak, share, "its estimated"));
     }
 
-    /** Rates are not recorded by API key. If no other API key did such work, this key has the tenant's rate. */
+    /**
+     * Judges a rule for an API key. Rates are not recorded by API key, but if no other key that could do such work is
+     * in use, this key has the tenant's rate.
+     */
     private Future<Judgement> ofKeyRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
         String name = LimitScopes.name(change.scope());
         String verb = change.countsPublishes() ? "publish" : "consume";

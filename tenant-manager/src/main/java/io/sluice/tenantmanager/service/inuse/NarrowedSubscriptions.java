@@ -38,7 +38,10 @@ record NarrowedSubscriptions(ShardUseSearch search) {
         return () -> Searches.all(searches);
     }
 
-    /** Such a subscription stays, but a misspelt name creates a second one that nobody reads. */
+    /**
+     * Returns the searches for subscriptions that are no longer declared. Such a subscription stays, but a misspelt
+     * name creates a second one that nobody reads.
+     */
     private List<Searches.Search> undeclared(TenantRecord tenant, GroupRecord group, QueueRecord next) {
         QueueRecord queue =
                 tenant.groups().getOrDefault(group.name(), group).queues().get(next.name());
@@ -66,7 +69,10 @@ record NarrowedSubscriptions(ShardUseSearch search) {
         return "subscription '" + name + "' of " + QueuePart.addressOf(parts);
     }
 
-    /** Searches the messages of a subscription whose consumers are absent. That use stops only a check of settings. */
+    /**
+     * Searches for recent messages of a subscription whose consumers are absent. Such a finding stops only a change
+     * that checks settings.
+     */
     private Future<List<UseFinding>> arrivals(List<QueuePart> parts, String name, String item) {
         String subject = subject(parts, name);
         return PartitionCalls.each(
@@ -94,7 +100,10 @@ record NarrowedSubscriptions(ShardUseSearch search) {
                         .toList());
     }
 
-    /** Without a consumer, a recent message of a subscription is in its backlog, unless the queue has dropped it. */
+    /**
+     * Returns the evidence that the queue has dropped recent messages, or an empty string. Without a consumer, any
+     * other recent message would still be in the backlog.
+     */
     private static String droppedArrivals(QueueLoad load) {
         long dropped = load.sum(each -> {
             QueueCounters counters = each.stats().counters();

@@ -88,8 +88,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * An option that forwards messages can also do harm in the direction that its rule in the table leaves out. So can
-     * ordering, since only one consumer at a time gets the messages of a key.
+     * Returns the rule for this change of the option. An option that forwards messages can also do harm in the
+     * direction that its rule in the table leaves out. So can ordering, since only one consumer at a time gets the
+     * messages of a key.
      */
     private static HarmRule ruleOf(QueueOption<?> option, QueueOptions before, QueueOptions after) {
         HarmRule rule = HarmTable.of(Scope.QUEUE, option.label());
@@ -137,8 +138,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * A subscription that leaves the definition keeps its mode. One that enters it may exist already, and
-     * {@link QueueHarms} looks for it. The consumers of a work queue count as those of the next default subscription.
+     * Returns whether a declared subscription gets another mode. A subscription that leaves the definition keeps its
+     * mode. One that enters it may exist already, and {@link QueueHarms} looks for it. The consumers of a work queue
+     * count as those of the next default subscription.
      */
     private boolean changesModeOfDeclared() {
         Map<String, String> was = before.get(QueueOption.MODES).entries();
@@ -160,7 +162,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 || subscription.equals(options.get(QueueOption.DEFAULT_SUBSCRIPTION));
     }
 
-    /** The consequences of a new queue type count what it drops at once, but not what a full queue drops later. */
+    /**
+     * Returns whether the consequences of a new queue type already cover this option. They count what the change drops
+     * at once, but not what a full queue drops later.
+     */
     private boolean isCoveredByType() {
         return changesType()
                 && SET_BY_TYPE.contains(option)
@@ -178,7 +183,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                         && (before.get(QueueOption.TTL_MS) == 0) != (after.get(QueueOption.TTL_MS) == 0);
     }
 
-    /** A rule of the length limits matters only where a limit exists, and not if it makes room or keeps more. */
+    /**
+     * Returns whether the change makes a length limit stricter. That needs a limit, and excludes changes that free
+     * capacity or keep more messages.
+     */
     private boolean tightensLength() {
         boolean limitsBytes = after.get(QueueOption.MAX_BYTES) > 0;
         OverflowPolicy overflow = after.get(QueueOption.OVERFLOW);
@@ -200,7 +208,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 || overflow == OverflowPolicy.REJECT;
     }
 
-    /** Another dead-letter queue is no loss, since it must exist. */
+    /**
+     * Returns whether the change removes or replaces the dead-letter route. Another dead-letter queue is no loss, since
+     * it must exist.
+     */
     private boolean losesDeadLetterRoute() {
         return option == QueueOption.DEAD_LETTER_QUEUE
                 ? after.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty()
@@ -283,7 +294,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : Judgement.HARMLESS;
     }
 
-    /** The age of a message counts from the end of its delay, as the TTL does. */
+    /** Judges a shorter TTL or maximum age. The age of a message counts from the end of its delay, as the TTL does. */
     private Judgement age(Use use) {
         long lifeMs = QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);
@@ -327,7 +338,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : found;
     }
 
-    /** A move of the limit into a policy also changes {@code bounds}, and is compared only with the backlog. */
+    /**
+     * Returns whether a full queue begins to drop messages in place of rejecting them. A move of the limit into a
+     * policy also changes {@code bounds}, and is compared only with the backlog.
+     */
     private boolean dropsInsteadOfRejecting() {
         return option == QueueOption.OVERFLOW
                 && before.get(QueueOption.OVERFLOW) == OverflowPolicy.REJECT
@@ -336,8 +350,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * A limit that stays has already met the queue's bursts, so only the backlog counts for its rules. But a burst may
-     * have met it with rejections, which a queue's statistics do not count.
+     * Compares the number of messages that fit with the queue's backlog and bursts. If the limit itself is unchanged,
+     * it has already withstood the bursts, so only the backlog counts. But it may have rejected parts of a burst, which
+     * a queue's statistics do not count.
      */
     private Judgement room(long fitting, Use use, String prefix) {
         QueueLoad load = use.load;
@@ -365,7 +380,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : found;
     }
 
-    /** Where no message waits, the oldest one is unacked. Otherwise its age does not show when it was delivered. */
+    /**
+     * Judges a shorter ack timeout. It uses only the points at which no message waited, because then the oldest message
+     * was unacked. Otherwise its age does not show when it was delivered.
+     */
     static Judgement ackTime(long timeoutMs, QueueLoad load) {
         long unackedMs = load.peak(point -> point.waiting() == 0 ? point.oldestAgeMs() : 0);
         if (timeoutMs < unackedMs) {

@@ -227,7 +227,10 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                                 })));
     }
 
-    /** Returns the temporary queues that have the names of new queues. The count of messages reports a silent shard. */
+    /**
+     * Returns the temporary queues that have the names of new queues. A failure is ignored, because the forecast
+     * reports an unavailable shard.
+     */
     private Future<List<QueuePart>> namesakes(GroupRecord group, GroupRecord next) {
         List<QueueSurvey.Proposed> added = next.queues().keySet().stream()
                 .filter(name -> !group.queues().containsKey(name))
@@ -247,7 +250,10 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 && !(queue.options().equals(next.options()) && queue.labels().equals(next.labels()));
     }
 
-    /** Without the policies, the own options are judged. The count of messages reports the silent shard. */
+    /**
+     * Returns the function for a queue's effective options. If the policies cannot be read, it returns the queue's own
+     * options; the forecast reports the unavailable shard.
+     */
     private Future<Function<QueueRecord, QueueOptions>> effective(GroupRecord group, Assumption assumed) {
         Function<QueueRecord, QueueOptions> own = QueueRecord::options;
         return control.state().has(FormatFeature.PARTITION_POLICIES)

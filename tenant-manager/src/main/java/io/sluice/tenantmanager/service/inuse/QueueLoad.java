@@ -26,13 +26,13 @@ import java.util.function.ToLongFunction;
 record QueueLoad(List<Partition> partitions) {
     static final QueueLoad NONE = new QueueLoad(List.of());
 
-    /** After a start or a move, a shorter record than this says too little about the use. */
+    /** After a start or a move, a record that is shorter than this is not enough to judge the use. */
     static final long MIN_RECORD_MS = 300_000;
 
     /** Up to this many messages that arrive within two steps are taken to arrive at once. */
     private static final long SMALL_BURST = 1_000;
 
-    /** Of more arrivals, a queue must have room for those of this time. */
+    /** If more messages arrive, a queue must have the capacity for the arrivals of this period. */
     private static final long BURST_MS = 10_000;
 
     record Partition(QueueReports.Report report, List<QueuePast.Point> points) {

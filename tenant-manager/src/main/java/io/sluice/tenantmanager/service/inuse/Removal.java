@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param uses searches for the removed things that are in use; its future never fails
  */
 public record Removal(String tenant, String item, Function<Requester, Future<List<UseFinding>>> uses) {
-    /** For a change that takes nothing from clients, but may drop messages. */
+    /** Returns the removal for a change that takes nothing from clients, but may drop messages. */
     public static Removal nothing(String tenant) {
         return new Removal(tenant, "", requester -> Future.succeededFuture(List.of()));
     }

@@ -61,7 +61,11 @@ public final class Removals {
         return new RoutingHarms(queues, subject);
     }
 
-    /** @param result of its preview */
+    /**
+     * Returns what the command removes from clients.
+     *
+     * @param result the result of the command's preview
+     */
     public Removal of(ControlCommand command, ControlResult result, Assumption assumed) {
         if (command instanceof ControlCommand.PutPlan put) {
             return new Removal("", "", requester -> limits.ofPlan(put));
@@ -190,7 +194,10 @@ public final class Removals {
                         item -> shards.ofSubscriptions(tenant, parts, name, false, item));
     }
 
-    /** A definition deletes no queue, but a work queue keeps only one subscription, and settings can do harm. */
+    /**
+     * Returns the removal of a new definition. A definition deletes no queue, but a queue that becomes a work queue
+     * keeps only one subscription, and settings can do harm.
+     */
     private Removal ofDefinition(TenantRecord before, TenantRecord after, ControlResult.Done done, Assumption assumed) {
         List<Look> looks = new ArrayList<>();
         looks.add(() -> limits.ofTenant(before, after, assumed));
@@ -240,7 +247,9 @@ public final class Removals {
                         .toList());
     }
 
-    /** Only an operator hears the names of nodes. */
+    /**
+     * Returns the finding if the API key or login rule is or may be in use. Only an operator gets the names of nodes.
+     */
     private Optional<UseFinding> judge(AccessLoss loss, KeyUseList.Found found, Requester requester) {
         long nowMs = control.nowMs();
         KeyUseList.Used used = found.byKey().getOrDefault(loss.keyName(), new KeyUseList.Used(0, UsePage.UNUSED));

@@ -47,10 +47,14 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
 
     private static final int CONSUMER_GROUPS_A_PAGE = 100;
 
-    /** Goes through one part of a search. */
+    /** One step of a search for use. It starts when it is called, and returns its findings. */
     interface Look extends Supplier<Future<List<UseFinding>>> {}
 
-    /** @param detail says which part of the subject a row is; may be empty */
+    /**
+     * The item whose use is searched for, and the texts of its findings.
+     *
+     * @param detail describes which part of the subject a row is; the text may be empty
+     */
     private record Sought(TenantRecord tenant, String item, String subject, Function<UsePage.Row, String> detail) {
         UseFinding of(UsePage.Row row) {
             String part = detail.apply(row);
@@ -83,13 +87,16 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 .toList());
     }
 
-    /** Of a queue whose own options no longer send its dead letters the same way. */
+    /** Searches the use of a queue whose own options no longer send its dead letters the same way. */
     Look ofDeadLetterRoute(TenantRecord tenant, List<QueuePart> parts, String item) {
         String subject = "the dead-letter route that queue " + QueuePart.addressOf(parts) + " loses";
         return ofParts(new Sought(tenant, item, subject, row -> ""), parts);
     }
 
-    /** Of the auto-delete exchanges that lose their last binding with the queue, and of who sends it dead letters. */
+    /**
+     * Searches the use of the auto-delete exchanges that lose their last binding with the queue, and of the queues that
+     * send it dead letters.
+     */
     Look ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
         String subject = "an auto-delete exchange that ends with queue " + group.name() + "/" + queue;
         Sought sought =
@@ -139,7 +146,11 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
         return row.name().isEmpty() ? "" : "it leads to queue " + row.name() + ", ";
     }
 
-    /** @param others whether all are meant but the one with that name */
+    /**
+     * Searches the use of subscriptions.
+     *
+     * @param others whether to search all subscriptions except the named one
+     */
     Look ofSubscriptions(TenantRecord tenant, List<QueuePart> parts, String name, boolean others, String item) {
         String queue = QueuePart.addressOf(parts);
         Sought sought = others
@@ -154,7 +165,11 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 parts.stream().map(part -> look(sought, part, subject, name)).toList());
     }
 
-    /** @param groups home groups with their siblings */
+    /**
+     * Searches the use of any queue in these groups.
+     *
+     * @param groups home groups with their siblings
+     */
     Look ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
         return firstOf(groups.stream()
                 .flatMap(group -> {
@@ -211,7 +226,10 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 : removal(sought, look);
     }
 
-    /** Where use is not recorded, only the policies themselves can show that no route is at stake. */
+    /**
+     * Runs the search, unless no policy sets a route. That is checked only in format versions that do not record use,
+     * where the search could only report "may be in use".
+     */
     private Future<List<UseFinding>> unlessNoPolicyRoutes(Sought sought, GroupRecord group, Look look) {
         if (control.state().has(FormatFeature.LAST_USE) || !control.state().has(FormatFeature.POLICIES)) {
             return look.get();
@@ -230,7 +248,7 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 .anyMatch(key -> policy.definition().containsKey(key.label()));
     }
 
-    /** Of a queue whose dead letters no longer go the same way because a policy changes. */
+    /** Searches the use of a queue whose dead letters no longer go the same way because a policy changes. */
     Look ofPolicyRoute(TenantRecord tenant, String policy, List<QueuePart> parts) {
         Sought sought = ofPolicy(tenant, parts.get(0).group(), policy);
         String detail = "queue " + parts.get(0).queue().name() + ", ";
@@ -261,7 +279,7 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 UsePage.Query.of(group.id(), subject, part.queue().id(), name));
     }
 
-    /** Clients cannot reach a group that is not ready. */
+    /** Returns the search for one query. A group that is not ready counts as unused, since clients cannot reach it. */
     private Look look(Sought sought, GroupRecord group, UsePage.Query query) {
         if (!control.state().has(FormatFeature.LAST_USE)) {
             return () -> Future.succeededFuture(List.of(UseFinding.unknown(sought.item, sought.subject, NEEDS_FORMAT)));
@@ -300,7 +318,10 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 });
     }
 
-    /** A consumer of Kafka that is paused fetches nothing, but its group has offsets. They are in the home group. */
+    /**
+     * Searches the committed offsets of consumer groups, which are in the home group. A paused Kafka consumer fetches
+     * nothing, but its group has offsets.
+     */
     private Look ofConsumerGroups(
             Sought sought, TenantRecord tenant, GroupRecord group, Collection<QueueRecord> queues) {
         List<Long> topicIds = queues.stream()
@@ -339,7 +360,10 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 .stream();
     }
 
-    /** What the members subscribe to is not stored, so an old commit may be all that is left of their use. */
+    /**
+     * Describes a consumer group's use. The members' subscriptions are not stored, so an old commit may be the only
+     * evidence.
+     */
     private static String evidence(int members, long commitAgeMs) {
         if (members == 0) {
             return UseFinding.lastUsed(commitAgeMs);
@@ -350,7 +374,10 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                         : ", but no commit there within the hour: if they read it no more, allow the item");
     }
 
-    /** One at a time, since entries of the shard wait for each. */
+    /**
+     * Returns a search that runs these steps until one has findings. It runs one at a time, because a shard applies no
+     * entries while it serves a query.
+     */
     static Look firstOf(List<Look> looks) {
         return () -> Future.future(done -> next(looks.iterator(), done));
     }

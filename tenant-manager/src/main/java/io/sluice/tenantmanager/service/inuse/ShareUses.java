@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Finds the accepted offers and the links that a change would stop. They count as in use, however idle they are. */
 record ShareUses(Shares shares, TenantRecord tenant) {
-    /** @param done its preview, which shows whether an acceptance replaces a link */
+    /** @param done the command's preview, which shows whether an acceptance replaces a link */
     Removal of(ShareCommand command, ControlResult.Done done) {
         boolean removesLink =
                 command instanceof ShareCommand.RemoveLink || command instanceof ShareCommand.PutLink && done.created();

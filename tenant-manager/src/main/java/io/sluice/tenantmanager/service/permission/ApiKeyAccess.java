@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiKeyAccess {
     private ApiKeyAccess() {}
 
-    /** Why the key may not make or change a key or login with these permissions, or null. */
+    /** Returns why the API key may not create or change an API key or login with these permissions, or null. */
     public static @Nullable String denied(Principal key, List<String> permissions) {
         if (!key.permissions().mayManageKeys()) {
             return "key '" + key.keyName() + "' needs the permission manage:keys for this";
@@ -26,7 +26,10 @@ public final class ApiKeyAccess {
                 .orElse(null);
     }
 
-    /** A pattern covers all that another one matches exactly when it matches the other's text. */
+    /**
+     * Returns whether the own permissions include this one. A pattern covers another pattern exactly when it matches
+     * the other's text.
+     */
     public static boolean covers(Permissions own, String permission) {
         int colon = permission.indexOf(':');
         int slash = permission.indexOf('/');

@@ -45,7 +45,11 @@ import org.jspecify.annotations.Nullable;
 public record ChangePermissions(ControlState state, boolean force) {
     private static final String ALL = "*";
 
-    /** @param key null for an operator */
+    /**
+     * Returns the refusal if the API key may not request the command, or null.
+     *
+     * @param key null for an operator
+     */
     public @Nullable Refused refuse(ControlCommand command, @Nullable Principal key) {
         if (key == null) {
             return null;
@@ -127,7 +131,7 @@ public record ChangePermissions(ControlState state, boolean force) {
 
     private @Nullable String ofNamesake(Principal key, String group, String name) {
         if (isReservedForMerges(state, name)) {
-            // The next merge would take its messages for those of a deleted queue.
+            // The next merge would mistake this queue's messages for those of a deleted queue.
             return "the name '" + name + "' is reserved for `queue undelete --merge`: choose another one, or "
                     + FormatVersion.REMEDY;
         }
@@ -153,7 +157,10 @@ public record ChangePermissions(ControlState state, boolean force) {
         return role.hasOrigin() ? role.origin() : item.queue();
     }
 
-    /** Under another name, its messages and its routes come under other permissions. */
+    /**
+     * Returns why the API key may not undelete the item, or null. Under another name, the item's messages and routes
+     * fall under other permissions.
+     */
     private @Nullable String ofReturn(
             Principal key, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
         String group = tenant.present(item.home()).name();
@@ -181,7 +188,10 @@ public record ChangePermissions(ControlState state, boolean force) {
                 RoutingAccess.deniedAnew(key, group, to.queue(), QueueOptions.DEFAULT, options)));
     }
 
-    /** Who undeletes or erases a key must be allowed to make it, and to revoke the key that it replaces. */
+    /**
+     * Checks a command on soft-deleted API keys. To undelete or erase a key, the requester must be allowed to create
+     * it, and to revoke the key that it replaces.
+     */
     private @Nullable Refused ofKeptKeys(Principal key, TenantRecord tenant, KeptKeyCommand command) {
         List<Long> ids = List.of();
         List<String> permissions = new ArrayList<>();
@@ -249,7 +259,7 @@ public record ChangePermissions(ControlState state, boolean force) {
                 .toList();
     }
 
-    /** Whether the name is reserved for merges. Only format version 5 knows a merge source by its name. */
+    /** Returns whether the name is reserved for merges. Only format version 5 identifies a merge source by its name. */
     public static boolean isReservedForMerges(ControlState state, String name) {
         return QueueSurvey.isMergeName(name)
                 && state.has(FormatFeature.QUEUE_MERGES)
@@ -260,7 +270,7 @@ public record ChangePermissions(ControlState state, boolean force) {
         return "only the operator may do this, and key '" + key.keyName() + "' is a tenant's: send the admin token";
     }
 
-    /** Why the key may not change that queue, or null. */
+    /** Returns why the API key may not change that queue, or null. */
     public static @Nullable String deniedManage(Principal key, String group, String queue) {
         return key.permissions().mayManage(group, queue)
                 ? null

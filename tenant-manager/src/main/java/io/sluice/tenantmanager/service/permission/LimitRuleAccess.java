@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class LimitRuleAccess {
     private LimitRuleAccess() {}
 
-    /** What keeps the key from the change, or null. @param own the tenant's limits in force */
+    /**
+     * Returns the refusal if the API key may not make the change, or null.
+     *
+     * @param own the tenant's effective limits
+     */
     static @Nullable Refused check(
             Principal key, TenantRecord tenant, LimitSettings own, LimitCommand.PatchRules patch) {
         Stream<@Nullable Refused> scopes = Stream.concat(patch.set().stream(), patch.remove().stream())

@@ -18,34 +18,37 @@ import org.jspecify.annotations.Nullable;
  * @param operator the name of the operator in the audit log
  */
 public record Requester(@Nullable Principal key, String from, boolean force, String operator) {
-    /** The holder of the admin token. */
+    /** The name in the audit log of a caller with the admin token. */
     public static final String ADMIN = "admin";
 
     public Requester(@Nullable Principal key, String from) {
         this(key, from, false, ADMIN);
     }
 
-    /** For a change whose request names its consequences. */
+    /** Returns a forced copy, for a change whose request already implies its consequences. */
     public Requester forcing() {
         return new Requester(key, from, true, operator);
     }
 
-    /** For a step that an earlier step of the same request has allowed. The audit log still names the key. */
+    /**
+     * Returns a copy without permission checks, for a step that an earlier step of the same request has allowed. The
+     * audit log still names the API key.
+     */
     public Requester preauthorized() {
         return new Requester(null, from, force, auditName());
     }
 
-    /** As the audit log names it. */
+    /** Returns the requester's name in the audit log. */
     public String auditName() {
         return key == null ? operator : AuditRecord.KEY + key.label();
     }
 
-    /** Why it may not change that queue, or null. */
+    /** Returns the refusal if the requester may not change that queue, or null. */
     public @Nullable Refused refusalToManage(String group, String queue) {
         return key == null ? null : Refused.forbidden(ChangePermissions.deniedManage(key, group, queue));
     }
 
-    /** What to answer where a group's shard said nothing. Only the operator hears which one that is. */
+    /** Returns the refusal for a group whose shard did not respond. Only an operator gets the number of the shard. */
     public Refused shardUnavailable(GroupRecord asked, Throwable failure) {
         GroupRecord group = failure instanceof PartitionCalls.NoResponse partition ? partition.group : asked;
         return new Refused(

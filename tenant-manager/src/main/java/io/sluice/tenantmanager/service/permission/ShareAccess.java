@@ -30,7 +30,10 @@ final class ShareAccess {
         return ofRemoval(key, shares, ((ShareCommand.RemoveLink) command).link());
     }
 
-    /** Such a key could hand out access to the stream anyway, by creating another key. */
+    /**
+     * Checks the permissions for an offer. An API key that may consume and manage keys could grant access to the stream
+     * anyway, by creating another key.
+     */
     private static @Nullable String ofOffer(Principal key, String group, String queue) {
         if (!key.permissions().mayManageKeys()) {
             return lacks(key, "manage:keys");

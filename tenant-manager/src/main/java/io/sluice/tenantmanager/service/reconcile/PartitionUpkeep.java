@@ -43,15 +43,15 @@ public final class PartitionUpkeep {
     private final ControlState state;
     private final SiblingDefinitions definitions;
 
-    /** The ids of the home groups and of the partitions that were found in order since this node leads. */
+    /** The ids of the home groups and partitions that have passed their check since this node became the leader. */
     private final Set<Long> checked = new HashSet<>();
 
-    /** When a growth ends, by the id of its partition. */
+    /** The time at which each growth ends, by the id of its partition. */
     private final Map<Long, Long> endsMs = new HashMap<>();
 
     private final Map<Long, Long> nextWarningMs = new HashMap<>();
 
-    /** Rises with each change of the role, which ends the rounds that were begun before. */
+    /** Increases with each change of leadership, which ends the rounds that were begun before. */
     private volatile long term;
 
     public PartitionUpkeep(Vertx vertx, SiblingDefinitions definitions) {
@@ -118,7 +118,10 @@ public final class PartitionUpkeep {
                 .onSuccess(done -> checked.add(home.id()));
     }
 
-    /** A stream grows like a topic if it has {@code keepUnacked}, or if it was a topic when the growth began. */
+    /**
+     * Adds a step for each partition that may be growing. A stream grows like a topic if it has {@code keepUnacked}, or
+     * if it was a topic when the growth began.
+     */
     private void addGrowths(
             TenantRecord tenant, GroupRecord home, QueueRecord queue, ArrayDeque<Step> steps, Set<Long> present) {
         boolean mayGrow = queue.form() == GroupForm.TOPIC || queue.form() == GroupForm.STREAM;
@@ -135,7 +138,10 @@ public final class PartitionUpkeep {
         }
     }
 
-    /** One round for an added partition. */
+    /**
+     * Advances the growth of an added partition: it first copies the subscriptions, and ends the growth once
+     * {@link #GROWTH_MS} have passed.
+     */
     Future<Void> grow(String tenant, TopicGrowth growth) {
         long id = growth.added().queue().id();
         return here(growth.isUnderWay()).compose(growing -> {

@@ -55,11 +55,11 @@ public final class Reconciler implements AutoCloseable {
     private final SiblingDefinitions definitions;
     private final Function<List<Long>, Future<Void>> confirm;
     private final BiFunction<ShardTask, String, Future<Void>> callOff;
-    /** By {@link #lane}, as all groups here. */
+    /** The groups whose tasks are being sent. Like all sets of groups here, it contains the keys from {@link #lane}. */
     private final Set<Long> busyGroups = new HashSet<>();
     /**
-     * Their last attempt failed or did not get to an end, the one that was tried longest ago first. They come behind
-     * all others, or groups of a shard that has no leader would take every turn.
+     * The groups whose last attempt failed or did not finish, least recently tried first. They come after all others,
+     * so that the groups of a shard without a leader cannot occupy every slot.
      */
     private final Set<Long> failedGroups = new LinkedHashSet<>();
 
@@ -71,8 +71,8 @@ public final class Reconciler implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param confirm puts on record that tasks are done
-     * @param callOff puts on record that a move will not come about, and why
+     * @param confirm logs that tasks are done
+     * @param callOff logs that a move is cancelled, with the reason
      */
     public Reconciler(
             Vertx vertx,
@@ -81,7 +81,7 @@ public final class Reconciler implements AutoCloseable {
             BiFunction<ShardTask, String, Future<Void>> callOff) {
         this.callOff = callOff;
         this.vertx = vertx;
-        // Not an event loop: clients would wait while it goes through thousands of tasks.
+        // A worker context: iterating over thousands of tasks on an event loop would delay clients.
         this.context = VertxRuntime.newWorkerContext(vertx);
         this.state = definitions.state();
         this.shards = definitions.shards();
@@ -89,7 +89,7 @@ public final class Reconciler implements AutoCloseable {
         this.confirm = confirm;
     }
 
-    /** There may be something to do. */
+    /** Looks for open tasks, and sends them. */
     public void wake() {
         context.runOnContext(any -> run());
     }
@@ -118,7 +118,7 @@ public final class Reconciler implements AutoCloseable {
             if (handled && task.kind() == ShardTask.Kind.MOVE_GROUP) {
                 moved.add(task.groupId());
             }
-            // What comes behind a move that has ended is for another shard, once that is on record.
+            // Tasks after a finished move go to another shard, so they wait until the end of the move is logged.
             if (!handled && !moved.contains(task.groupId()) && !busyGroups.contains(lane(task))) {
                 byGroup.computeIfAbsent(lane(task), any -> new ArrayList<>()).add(task);
             }
@@ -131,7 +131,7 @@ public final class Reconciler implements AutoCloseable {
         });
     }
 
-    /** What goes in order. */
+    /** Returns the key under which tasks are sent in order: the group's id, negated for a move. */
     private static long lane(ShardTask task) {
         return task.kind() == ShardTask.Kind.MOVE_GROUP ? -task.groupId() : task.groupId();
     }
@@ -154,7 +154,7 @@ public final class Reconciler implements AutoCloseable {
             return;
         }
         int end = together(tasks, position);
-        // As they are now: another shard may have their group.
+        // Read the tasks again, since their group may have moved to another shard.
         List<ShardTask> batch = tasks.subList(position, end).stream()
                 .map(task -> state.task(task.id()))
                 .filter(Objects::nonNull)
@@ -186,8 +186,8 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /**
-     * Where the tasks end that are sent at once, beginning with this one. Queues do not wait for each other: a tenant
-     * may have thousands, and a shard ignores what is older than what it holds.
+     * Returns the end of the batch of tasks that begins at this position. Tasks for queues are sent together, because a
+     * tenant may have thousands, and a shard ignores a definition that is older than its own.
      */
     private static int together(List<ShardTask> tasks, int position) {
         int end = position;
@@ -213,7 +213,9 @@ public final class Reconciler implements AutoCloseable {
         retryLater();
     }
 
-    /** @return whether the task is done, and not to be sent again */
+    /**
+     * Sends the task to its shard. Completes with true if the task is done, and with false if it must be sent again.
+     */
     private Future<Boolean> send(ShardTask task, Map<Long, Future<SiblingDefinitions.Reading>> readings) {
         try {
             return task.kind() == ShardTask.Kind.MOVE_GROUP
@@ -256,14 +258,17 @@ public final class Reconciler implements AutoCloseable {
         };
     }
 
-    /** The move's id is above that of the import, so the shard refuses what comes late. */
+    /**
+     * Removes a partly imported group. The task's index is above that of the import, so the shard refuses parts that
+     * arrive later.
+     */
     private Future<Void> dropImport(ShardTask task) {
         return shards.forgetImport(task.shard(), task.tenantId(), task.groupId(), task.controlIndex())
                 .compose(forgotten ->
                         shards.deleteGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex()));
     }
 
-    /** Called off, it is settled by that. */
+    /** Advances a move. Completes with true once the move has ended, which includes being cancelled. */
     private Future<Boolean> move(ShardTask task) {
         MoveOrder order = new MoveOrder(task.tenantId(), task.groupId(), task.controlIndex(), task.toShard());
         return shards.moveGroup(task.shard(), order).compose(progress -> switch (progress.state()) {
@@ -283,8 +288,8 @@ public final class Reconciler implements AutoCloseable {
         done.stream().sorted().limit(MAX_TASKS_PER_CONFIRMATION).forEach(confirming::add);
         done.removeAll(confirming);
         List<Long> ids = confirming.stream().sorted().toList();
-        // Composed, so that a confirmation that throws (the log is not open yet: leadership may come first) counts as
-        // one that failed.
+        // The call is composed, so that an exception counts as a failed confirmation. It can throw if this node becomes
+        // the leader before the log is open.
         Future.succeededFuture()
                 .compose(any -> confirm.apply(ids))
                 .onComplete(result -> context.runOnContext(any -> confirmed(result.cause())));
@@ -297,7 +302,8 @@ public final class Reconciler implements AutoCloseable {
             flush();
             return;
         }
-        // Not known whether it was logged; open tasks are then confirmed again, without asking the shards again.
+        // The confirmation may or may not be logged. Tasks that stay open are confirmed again, without being sent to
+        // the shards again.
         LOG.warn("confirmation could not be logged and will be retried: {}", message(failure));
         done.addAll(confirming);
         confirming.clear();

@@ -36,7 +36,12 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
     /** The policies of a home group, and a time before they were read. */
     record Reading(long readMs, HomePolicies policies) {}
 
-    /** @param readings by the id of the home group; shared by the tasks that are sent together */
+    /**
+     * Sends the task's definition of a queue to its shard.
+     *
+     * @param readings the policies that have been read, by the id of the home group; shared by the tasks that are sent
+     *     together
+     */
     Future<Void> define(ShardTask task, Map<Long, Future<Reading>> readings) {
         DefineQueueCommand plain = new DefineQueueCommand(
                         task.controlIndex(), task.queueId(), task.deadLetterQueueId(), task.queue(), task.options())
@@ -70,8 +75,9 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
     }
 
     /**
-     * So that clients find them at once. If it fails during a growth, {@link PartitionUpkeep} repeats it. Other streams
-     * have no growth, so the task itself fails unless their declared subscriptions get their modes.
+     * Copies the subscriptions into an added partition, so that clients find them at once. If that fails during a
+     * growth, {@link PartitionUpkeep} repeats it. Other streams have no growth, so the task itself fails unless their
+     * declared subscriptions get their modes.
      */
     private Future<Void> copySubscriptions(ShardTask task, List<QueuePart> parts, QueuePart added) {
         TopicGrowth growth = new TopicGrowth(shards, task.tenantId(), parts.get(0), parts.get(1), added);
@@ -123,10 +129,14 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
                         : Future.succeededFuture());
     }
 
-    /** @param byQueue by name, of the queues that have a policy */
+    /**
+     * The policies that the partitions of a group's queues should have.
+     *
+     * @param byQueue the policy of each queue that has one, by the queue's name
+     */
     private record Chosen(long readMs, boolean everHadAny, Map<String, PolicySpec> byQueue) {
 
-        /** @param second holds partition 1, and so every queue with partitions */
+        /** @param second the sibling group of partition 1, which has every partitioned queue */
         Chosen(long readMs, HomePolicies policies, GroupRecord second) {
             this(readMs, policies.everHadAny(), new HashMap<>());
             for (QueueRecord queue : second.queues().values()) {
@@ -154,7 +164,10 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
         return done;
     }
 
-    /** It has the queue's own revision, so the shard ignores it if the queue has other options by now, or is gone. */
+    /**
+     * Returns the command that defines the queue again with its policy. It has the queue's own revision, so the shard
+     * ignores it if the queue has been changed or deleted since.
+     */
     private static DefineQueueCommand again(GroupRecord sibling, QueueRecord queue, Chosen chosen) {
         QueueRecord dead = sibling.queues().get(queue.deadLetterQueue());
         return new DefineQueueCommand(

@@ -31,19 +31,25 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
         return page(added, "", 0).map(DurablePage::growing);
     }
 
-    /** Fails unless the partition has all of them. */
+    /** Copies the topic's durable subscriptions. Fails unless the added partition then has all of them. */
     Future<Void> copySubscriptions() {
         Future<Predicate<String>> wanted =
                 second.queue().ready() ? ofWholeTopic("", new HashSet<>()) : Future.succeededFuture(name -> true);
         return wanted.compose(names -> copyAfter("", (name, mode) -> names.test(name)));
     }
 
-    /** For a stream without a growth, whose added partition has only the declared subscriptions. */
+    /**
+     * Copies the modes of the declared subscriptions. This is for a stream without a growth, whose added partition has
+     * only those subscriptions.
+     */
     Future<Void> copyModes(Predicate<String> declared) {
         return copyAfter("", (name, mode) -> mode != SubscriptionMode.DEFAULT && declared.test(name));
     }
 
-    /** One that partition 1 lacks was made for partition 0 alone, unless partition 1 is new itself. */
+    /**
+     * Returns a test for the subscriptions of the whole topic. A subscription that partition 1 lacks was created for
+     * partition 0 alone, unless partition 1 is new itself.
+     */
     private Future<Predicate<String>> ofWholeTopic(String after, Set<String> names) {
         return page(second, after, AT_ONCE).compose(page -> {
             if (page.growing()) {
@@ -103,7 +109,7 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
                         refusal.isPresent() ? Future.failedFuture(refusal.get().message()) : Future.succeededFuture());
     }
 
-    /** From now on, the partition keeps only what its subscriptions want. */
+    /** Ends the growth. The partition then retains only the messages that its subscriptions match. */
     Future<Void> end() {
         return copySubscriptions()
                 .compose(copied -> PartitionCalls.withTimeout(

@@ -23,17 +23,19 @@ import java.util.stream.Collectors;
 final class EraseChoice {
     static final String DUE = "grace period ended";
 
-    /** Less would give no segment back. */
+    /** The bytes that are kept even if a disk is short. Erasing less would free no segment. */
     private static final long KEPT_ON_SHORT_DISK_BYTES = 16 << 20;
 
     private final Map<DeletedItem, String> chosen = new TreeMap<>(Comparator.comparingLong(DeletedItem::id));
     private final List<DeletedItem> items;
 
     /**
-     * @param heapBytes what all kept items may take
-     * @param freeDiskBytes on the fullest node
-     * @param storageQuota of the tenant with that id; negative for none
-     * @param shortLived whether the tenant with that id is deleted, and was short-lived
+     * The resources that are available for soft-deleted items.
+     *
+     * @param heapBytes the heap that all of them together may use
+     * @param freeDiskBytes the free disk space of the fullest node
+     * @param storageQuota returns the quota of the tenant with that id; negative for none
+     * @param shortLived tests whether the tenant with that id is deleted, and was short-lived
      */
     record Room(
             long heapBytes,
@@ -42,14 +44,14 @@ final class EraseChoice {
             LongUnaryOperator storageQuota,
             LongPredicate shortLived) {}
 
-    /** The items of one tenant, in the order in which they give way. */
+    /** The items of one tenant in the order of their eviction, and their total size. */
     private record Holding(ArrayDeque<DeletedItem> items, long size) {}
 
     private EraseChoice(List<DeletedItem> items) {
         this.items = items;
     }
 
-    /** Each with its reason, the oldest first. */
+    /** Returns the items to erase with their reasons, oldest first. */
     static Map<DeletedItem, String> of(List<DeletedItem> items, long nowMs, Room room) {
         EraseChoice choice = new EraseChoice(items);
         items.stream().filter(item -> item.eraseMs() <= nowMs).forEach(item -> choice.chosen.put(item, DUE));
@@ -71,7 +73,8 @@ final class EraseChoice {
         long othersBytes = byShortLived.getOrDefault(false, List.of()).stream()
                 .mapToLong(EraseChoice::heapBytes)
                 .sum();
-        // Each of many test tenants has little, so that the largest share would be a customer's.
+        // Short-lived tenants go first. Each of many test tenants has little, so the largest share would otherwise be a
+        // customer's.
         trim(
                 byShortLived.getOrDefault(true, List.of()),
                 EraseChoice::heapBytes,
@@ -93,13 +96,13 @@ final class EraseChoice {
         if (some.stream().mapToLong(size).sum() <= max) {
             return;
         }
-        // No other one goes in vain for an item that can never fit.
+        // An item that can never fit is erased first, so that no other item is erased in vain.
         some.stream().filter(item -> size.applyAsLong(item) > max).forEach(item -> chosen.putIfAbsent(item, reason));
         PriorityQueue<Holding> tenants =
                 new PriorityQueue<>(Comparator.comparingLong(Holding::size).reversed());
         for (List<DeletedItem> own : byTenant(
                 some.stream().filter(item -> size.applyAsLong(item) > 0).toList())) {
-            // Subscriptions go before queues, since each counts the whole backlog that it shares with others.
+            // Subscriptions are erased before queues, since each counts the whole backlog that it shares with others.
             own.sort(Comparator.comparing(DeletedItem::mayHaveMessages)
                     .thenComparing(item -> !item.isSubscription())
                     .thenComparingLong(DeletedItem::id));
@@ -116,7 +119,7 @@ final class EraseChoice {
         }
     }
 
-    /** Without those that are chosen already. */
+    /** Groups the items by tenant, without those that are already chosen. */
     private Collection<List<DeletedItem>> byTenant(List<DeletedItem> some) {
         return some.stream()
                 .filter(item -> !chosen.containsKey(item))
@@ -124,7 +127,10 @@ final class EraseChoice {
                 .values();
     }
 
-    /** The largest one is exempt from the bounds on bytes: it fitted while it lived. */
+    /**
+     * Returns the size of the largest item. That item is exempt from the limits on bytes, because it fitted before its
+     * deletion.
+     */
     private static long largest(List<DeletedItem> some) {
         return some.stream().mapToLong(EraseChoice::bytes).max().orElse(0);
     }

@@ -38,7 +38,10 @@ public final class ItemEraser implements AutoCloseable {
     private static final int MAX_AT_ONCE = 2_000;
     private static final long UNKNOWN_DISK_BYTES = Long.MAX_VALUE / 2;
 
-    /** A crowded heap must not end the grace period of small queues. */
+    /**
+     * Soft-deleted items may always use 1/32 of the heap, so that a crowded heap does not end the grace period of small
+     * queues.
+     */
     private static final int HEAP_PARTS_ALWAYS_KEPT = 32;
 
     private final TenantManagerEnvironment parts;
@@ -68,7 +71,7 @@ public final class ItemEraser implements AutoCloseable {
         leads = now;
     }
 
-    /** Whether a queue or group with these contents would outlast the next look. */
+    /** Returns whether a soft-deleted item with these contents would survive the next round of erasures. */
     public Future<Boolean> hasCapacityFor(TenantRecord tenant, KeptContents contents) {
         if (contents.messages() == 0) {
             return Future.succeededFuture(true);
@@ -78,7 +81,10 @@ public final class ItemEraser implements AutoCloseable {
                 .executeBlocking(() -> !choose(List.of(added), tenantsById()).containsKey(added), false);
     }
 
-    /** The tenant's earlier deletions with messages that would be erased to make room for one with these contents. */
+    /**
+     * Returns the tenant's earlier deletions with messages that would be erased to free capacity for one with these
+     * contents.
+     */
     public Future<List<DeletedItem>> displacedBy(TenantRecord tenant, KeptContents contents) {
         if (contents.messages() == 0
                 || state.offboarding().items().of(tenant.id()).isEmpty()) {
@@ -159,7 +165,7 @@ public final class ItemEraser implements AutoCloseable {
                 tenant.name(), tenant.id(), items.stream().map(DeletedItem::id).toList(), reason);
     }
 
-    /** Living and deleted ones. */
+    /** Returns the active and the soft-deleted tenants. */
     private Map<Long, TenantRecord> tenantsById() {
         Map<Long, TenantRecord> tenants = new HashMap<>();
         state.tenants().values().forEach(tenant -> tenants.put(tenant.id(), tenant));
@@ -174,7 +180,7 @@ public final class ItemEraser implements AutoCloseable {
                 .filter(node -> node.alive() && node.freeDiskBytes() >= 0)
                 .toList();
         HeapAccount heap = parts.heap();
-        // The account learns of a deletion, and of an erasure, a moment later than control.
+        // The heap account reflects a deletion or an erasure a moment later than the control state.
         long keptBytes = Math.max(
                 heap.heldBytes(HeapAccount.KEPT) - state.offboarding().keys().heapBytes(),
                 items.stream().mapToLong(EraseChoice::heapBytes).sum());

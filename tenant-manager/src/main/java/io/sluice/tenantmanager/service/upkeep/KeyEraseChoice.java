@@ -16,19 +16,19 @@ import java.util.TreeMap;
  * has no side effects.
  */
 final class KeyEraseChoice {
-    /** A final revocation goes through those of its tenant. */
+    /** Limits the work of a final revocation, which scans all soft-deleted API keys of its tenant. */
     static final int MAX_PER_TENANT = Bounds.KEYS_PER_TENANT;
 
-    /** The keys of one tenant, the oldest deletion first. */
+    /** The API keys of one tenant, oldest deletion first, and their total heap. */
     private record Holding(ArrayDeque<KeptKey> keys, long bytes) {}
 
     private KeyEraseChoice() {}
 
     /**
-     * Returns the ids, by tenant id and reason.
+     * Returns the ids of the API keys to erase, by tenant id and reason.
      *
-     * @param keys those of each tenant in the order of their ids
-     * @param heapBytes what all of them may take
+     * @param keys the soft-deleted keys; those of each tenant are in the order of their ids
+     * @param heapBytes the heap that all of them together may use
      */
     static Map<Long, Map<String, List<Long>>> of(List<KeptKey> keys, long nowMs, long heapBytes) {
         Map<Long, Map<String, List<Long>>> chosen = new TreeMap<>();

@@ -15,18 +15,21 @@ import org.jspecify.annotations.Nullable;
  * Chooses the soft-deleted tenants to purge now. These are the ones whose grace period has ended, and further ones if
  * active tenants need their heap or disk. It has no side effects, and an instance serves one choice.
  *
- * <p><em>Invariants:</em> a tenant with a chosen grace period is never purged early. Its heap and disk reduce the room
- * of the others.
+ * <p><em>Invariants:</em> a tenant whose grace period the operator has chosen is never purged early. Its heap and disk
+ * reduce the capacity for the others.
  */
 final class PurgeChoice {
     private static final String DUE = "grace period ended";
     private static final String HEAP = "memory needed for queues";
     private static final String DISK = "disk space needed";
 
-    /** Less would give no segment back. */
+    /** The bytes that are kept even if a disk is short. Purging less would free no segment. */
     private static final long KEPT_ON_SHORT_DISK_BYTES = 16 << 20;
 
-    /** A crowded heap must not end the grace period of small tenants. */
+    /**
+     * Soft-deleted tenants may always use 1/64 of the heap, so that a crowded heap does not end the grace period of
+     * small tenants.
+     */
     private static final int HEAP_PARTS_ALWAYS_KEPT = 64;
 
     private final List<Kept> guaranteed = new ArrayList<>();
@@ -57,8 +60,11 @@ final class PurgeChoice {
     }
 
     /**
-     * @param freeHeapBytes what living tenants leave of the heap account
-     * @param freeDiskBytes on the fullest node
+     * The resources that are available for soft-deleted tenants.
+     *
+     * @param freeHeapBytes the part of the heap account that active tenants do not use
+     * @param heapBytes the size of this node's heap
+     * @param freeDiskBytes the free disk space of the fullest node
      */
     record Room(long freeHeapBytes, long heapBytes, long freeDiskBytes, boolean diskShort) {}
 
@@ -95,7 +101,10 @@ final class PurgeChoice {
         return choice.purges;
     }
 
-    /** Returns whether a tenant that is about to be deleted would fit if no tenant had to be kept as chosen. */
+    /**
+     * Returns whether a tenant that is about to be deleted would fit if there were no tenants with a chosen grace
+     * period.
+     */
     static boolean fitsWithoutGuaranteed(List<Kept> kept, Kept added, long nowMs, Room room) {
         List<Kept> others =
                 kept.stream().filter(each -> !each.tenant.hasChosenGrace()).toList();
@@ -107,7 +116,7 @@ final class PurgeChoice {
         long guaranteedBytes = sum(guaranteed, Kept::diskBytes);
         while (true) {
             long bytes = sum(others.values(), Kept::diskBytes);
-            // The largest one is exempt: it fitted while it lived.
+            // The largest tenant is exempt, because it fitted before its deletion.
             long largestBytes = Math.max(largestOnDisk(guaranteed), largestOnDisk(others.values()));
             long maxBytes = room.diskShort ? 0 : largestBytes + room.freeDiskBytes - guaranteedBytes;
             if (bytes <= Math.max(maxBytes, KEPT_ON_SHORT_DISK_BYTES)) {
@@ -136,9 +145,9 @@ final class PurgeChoice {
     }
 
     /**
-     * The tenants with the fewest messages come first, and among equals the oldest. The latest deletion with messages
-     * comes late, since a mistake is mostly noticed soon. One that asks for a chosen grace period comes last, but
-     * before all tenants with messages if it has none.
+     * Returns the tenants in the order in which they are purged for heap. Those with the fewest messages come first,
+     * and among equals the oldest. The latest deletion with messages comes late, since a mistake is mostly noticed
+     * soon. One that asks for a chosen grace period comes last, but before all tenants with messages if it has none.
      */
     private List<Kept> inOrderForHeap() {
         long latestMs = others.values().stream()

@@ -44,7 +44,9 @@ public final class RetryTopicExpiry implements AutoCloseable {
     /** A topic whose closing took longer is left for the next round, since it might open before its deletion. */
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
-    /** The grace period keeps a message that arrives because a deletion was delayed until the topic opened again. */
+    /**
+     * The grace period preserves a message that arrives if the deletion is delayed until the topic has opened again.
+     */
     private static final long GRACE_MS = TimeUnit.DAYS.toMillis(1);
 
     private final Vertx vertx;

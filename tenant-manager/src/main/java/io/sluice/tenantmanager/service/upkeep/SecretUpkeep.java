@@ -35,13 +35,13 @@ public final class SecretUpkeep implements AutoCloseable {
     // Log collectors filter by the name that this logger was released with.
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.SecretUpkeep");
 
-    /** After a change, so that many changes cost one look through all keys. */
+    /** The pause after a change, so that many changes cause only one scan of all API keys. */
     private static final long PAUSE_MS = 500;
 
-    /** The cluster's time may be put forward while a timer runs. */
+    /** The maximum wait, because the cluster's time may jump forward while a timer runs. */
     private static final long LONGEST_WAIT_MS = 10_000;
 
-    /** The others follow after the next look, which each change brings. */
+    /** The maximum number of secrets that one scan re-encrypts. Each of these changes triggers another scan. */
     private static final int SEALED_AT_ONCE = 100;
 
     private final Vertx vertx;
@@ -54,7 +54,10 @@ public final class SecretUpkeep implements AutoCloseable {
     private volatile boolean leads;
     private long timer = -1;
 
-    /** @param nowMs time of the cluster @param propose puts a command through the log */
+    /**
+     * @param nowMs returns the cluster's time
+     * @param propose appends a command to the control log
+     */
     public SecretUpkeep(
             Vertx vertx,
             ControlState state,
@@ -69,7 +72,7 @@ public final class SecretUpkeep implements AutoCloseable {
         this.propose = propose;
     }
 
-    /** A key was made or rotated, perhaps. */
+    /** Schedules a scan, because a control entry may have created or rotated an API key. */
     public void changed() {
         if (leads && planned.compareAndSet(false, true)) {
             context.runOnContext(any -> lookIn(PAUSE_MS));
@@ -143,7 +146,7 @@ public final class SecretUpkeep implements AutoCloseable {
                         tenant.name(), tenant.account(), seal.key(), seal.id(), seal.sealed()));
     }
 
-    /** Returns when to look at the tenant's temporary limits again. */
+    /** Ends the tenant's temporary limits that are due, and returns the time of the next check. */
     private long endLimits(TenantRecord tenant, long now) {
         long firstMs = tenant.limits().allRules().stream()
                 .filter(LimitRule::isTemporary)

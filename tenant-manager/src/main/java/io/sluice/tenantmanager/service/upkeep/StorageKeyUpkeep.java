@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 public final class StorageKeyUpkeep {
     // Log collectors filter by the name that this logger was released with.
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.StorageKeyUpkeep");
-    /** About 60 kB, which fits into the smallest entry. */
+    /**
+     * The maximum number of keys in a command. That is about 60 kB, which fits even if entries have the smallest size
+     * limit.
+     */
     private static final int KEYS_AT_ONCE = 200;
 
     private static final long RETRY_MS = 250;
@@ -40,7 +43,7 @@ public final class StorageKeyUpkeep {
         this.propose = propose;
     }
 
-    /** Call it after each control entry, on every node. */
+    /** Forgets destroyed keys, and logs those that are due. Call it after each control entry, on every node. */
     public void applied() {
         keys.forgetDestroyed();
         wake();

@@ -52,17 +52,19 @@ public final class TenantPurger implements AutoCloseable {
     private final long timer;
     private volatile boolean leads;
 
-    /** What becomes of a deletion. */
+    /** The outcome of a tenant's deletion. */
     public enum Fate {
-        /** It is logged with its grace period. The tenant can still be among those that are purged next. */
+        /** The deletion is logged with its grace period. The tenant can still be among those that are purged next. */
         KEPT,
-        /** The tenant has no messages and no room, and is purged at once. */
+        /** The tenant has no messages and does not fit, so it is purged at once. */
         PURGED,
         REFUSED
     }
 
     /**
-     * @param reason why the tenant itself has no room; empty if it has
+     * The predicted outcome of a deletion.
+     *
+     * @param reason why the tenant itself does not fit; empty if it does
      * @param purges names the tenants that would be purged early, with reasons; empty if there are none
      */
     public record Forecast(Fate fate, String reason, String purges) {}
@@ -91,7 +93,7 @@ public final class TenantPurger implements AutoCloseable {
         leads = now;
     }
 
-    /** What would happen for lack of room if the tenant were deleted now. */
+    /** Forecasts which tenants would be purged early for lack of capacity if this tenant were deleted now. */
     public Future<Forecast> forecast(TenantRecord tenant, @Nullable TenantContents contents, GraceTerms terms) {
         DeletedTenant deleted = new DeletedTenant(
                 tenant, nowMs.getAsLong(), "", Long.MAX_VALUE, contents, ClientTrust.NONE, null, -1, false, terms);
