@@ -6,6 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
+    <relativePath>../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-app</artifactId>
@@ -177,40 +178,4 @@
       <artifactId>sluice-test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-config</include>
-                    <include>io.sluice:sluice-metrics</include>
-                    <include>io.sluice:sluice-protocol</include>
-                    <include>io.sluice:sluice-vertx-access</include>
-                    <include>io.sluice:sluice-archive</include>
-                    <include>io.sluice:sluice-log</include>
-                    <include>io.sluice:sluice-queue-groups</include>
-                    <include>io.sluice:sluice-tenant-manager</include>
-                    <include>io.sluice:sluice-gateway</include>
-                    <!-- The adapters. -->
-                    <include>io.sluice:sluice-gateway-*</include>
-                    <include>io.sluice:sluice-format0</include>
-                    <include>io.sluice:sluice-console</include>
-                    <include>io.sluice:sluice-local:*:jar:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

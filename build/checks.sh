@@ -42,7 +42,7 @@ plugins_of_pom() {
 has_same_rules() {
   git diff --quiet "$PASSED" -- build/checkstyle.xml 2>/dev/null \
     && git diff --quiet -G'[sS]potless|[pP]alantir|[cC]heckstyle' "$PASSED" -- '*pom.xml' \
-    && [ "$(git show "$PASSED:pom.xml" | plugins_of_pom)" = "$(plugins_of_pom <pom.xml)" ]
+    && [ "$(git show "$PASSED:parent/pom.xml" | plugins_of_pom)" = "$(plugins_of_pom <parent/pom.xml)" ]
 }
 
 mkdir "$WORK/checkout"

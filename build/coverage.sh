@@ -9,7 +9,7 @@ OUT=$PWD/target/coverage
 BIN=${JAVA_HOME:+$JAVA_HOME/bin/}
 JACOCO=$OUT/org.jacoco.agent-runtime.jar
 AGENT="-javaagent:$JACOCO=includes=io.sluice.*"
-VERSION=$(sed -n 's:.*<jacoco.version>\(.*\)<.*:\1:p' pom.xml)
+VERSION=$(sed -n 's:.*<jacoco.version>\(.*\)<.*:\1:p' parent/pom.xml)
 
 rm -rf "$OUT" {*,*/*}/target/site/jacoco
 ./mvnw -B -q -N dependency:copy -Dartifact="org.jacoco:org.jacoco.agent:$VERSION:jar:runtime" \

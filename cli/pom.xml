@@ -6,6 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
+    <relativePath>../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-cli</artifactId>
@@ -95,32 +96,4 @@
       <artifactId>sluice-test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-client</include>
-                    <include>io.sluice:sluice-local</include>
-                    <include>io.sluice:sluice-archive</include>
-                    <include>io.sluice:sluice-config</include>
-                    <!-- Its values, such as Message, are part of the client's interface. -->
-                    <include>io.sluice:sluice-protocol</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

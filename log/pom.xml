@@ -6,6 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
+    <relativePath>../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-log</artifactId>
@@ -103,27 +104,6 @@
                    of the distribution. -->
               <skip>false</skip>
               <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-config</include>
-                    <include>io.sluice:sluice-metrics</include>
-                    <include>io.sluice:sluice-vertx-access</include>
-                    <include>io.sluice:sluice-local:*:jar:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
             </configuration>
           </execution>
         </executions>

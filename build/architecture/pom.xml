@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-architecture</artifactId>
@@ -161,42 +161,6 @@
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-config:*:*:test</include>
-                    <include>io.sluice:sluice-metrics:*:*:test</include>
-                    <include>io.sluice:sluice-protocol:*:*:test</include>
-                    <include>io.sluice:sluice-vertx-access:*:*:test</include>
-                    <include>io.sluice:sluice-archive:*:*:test</include>
-                    <include>io.sluice:sluice-log:*:*:test</include>
-                    <include>io.sluice:sluice-queue-groups:*:*:test</include>
-                    <include>io.sluice:sluice-tenant-manager:*:*:test</include>
-                    <include>io.sluice:sluice-gateway:*:*:test</include>
-                    <include>io.sluice:sluice-console:*:*:test</include>
-                    <include>io.sluice:sluice-client:*:*:test</include>
-                    <include>io.sluice:sluice-local:*:*:test</include>
-                    <include>io.sluice:sluice-testkit:*:*:test</include>
-                    <include>io.sluice:sluice-cli:*:*:test</include>
-                    <include>io.sluice:sluice-app:*:*:test</include>
-                    <include>io.sluice:sluice-benchmark:*:*:test</include>
-                    <include>io.sluice:sluice-connect:*:*:test</include>
-                    <include>io.sluice:sluice-jet:*:*:test</include>
-                    <include>io.sluice:sluice-spring-boot-starter:*:*:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <!-- No module: build/checks.sh asks it for the jars of the compiler's plugins in the profile "checks". -->

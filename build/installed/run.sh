@@ -68,7 +68,7 @@ install_clients() {
   local kind
   for kind in java spring; do
     maven "-P$kind" "-Dmdep.outputFile=$kind.path" "-Dsluice.version=$(element version bom/pom.xml)" \
-      "-Dspring-boot.version=$(element spring-boot.version pom.xml)"
+      "-Dspring-boot.version=$(element spring-boot.version parent/pom.xml)"
   done
   javac -proc:none -cp "$(<spring.path)" ./*.java
 

@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-reports</artifactId>
@@ -108,24 +108,6 @@
               </arguments>
               <!-- The cleanup would destroy the thread group of the shutdown hook. -->
               <cleanupDaemonThreads>false</cleanupDaemonThreads>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:*:*:pom:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
             </configuration>
           </execution>
         </executions>

@@ -1,16 +1,17 @@
 # Sourced by plant-violations.sh.
 # shellcheck shell=bash disable=SC2046
 
-OFF="$(only_check enforcer)"
-must_pass "the tree's layers" validate $OFF
+LAYERS=(test -Dquick -Dmaven.test.skip=false -Dtest=ModuleDependenciesTest -Dsurefire.failIfNoSpecifiedTests=false
+  -pl build/architecture -am)
+must_pass "the tree's layers" "${LAYERS[@]}"
 
 for arrow in config:protocol metrics:config protocol:metrics log:protocol queue-groups:archive \
   tenant-manager:client gateway:log client:config internal/local:protocol cli:app app:client \
-  verification/benchmark:gateway verification/system-tests:jet; do
+  verification/benchmark:gateway; do
   from=${arrow%:*}
   to=${arrow#*:}
   dependency "$from" "io.sluice:sluice-$to"
-  must_fail validate -pl "$from" -am $OFF
-  because "$from -> $to" "io\.sluice:sluice-$to.*banned via"
+  must_fail "${LAYERS[@]}"
+  because "$from -> $to" " -> sluice-$to"
   restore
 done

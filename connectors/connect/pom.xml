@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-connect</artifactId>
@@ -131,29 +131,6 @@
             <sluice.node.archive>${test.node.archive}</sluice.node.archive>
           </systemPropertyVariables>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-client</include>
-                    <include>io.sluice:sluice-config</include>
-                    <include>io.sluice:sluice-local</include>
-                    <include>io.sluice:sluice-testkit:*:*:test</include>
-                    <include>io.sluice:sluice-cli:*:*:test</include>
-                    <include>io.sluice:sluice-nodes:*:pom:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-local</artifactId>

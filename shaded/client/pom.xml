@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-client-shaded</artifactId>
@@ -131,24 +131,6 @@
             </transformer>
           </transformers>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-client</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

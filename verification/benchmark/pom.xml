@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-benchmark</artifactId>
@@ -81,32 +81,4 @@
       <artifactId>sluice-test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-client</include>
-                    <include>io.sluice:sluice-local</include>
-                    <include>io.sluice:sluice-queue-groups</include>
-                    <include>io.sluice:sluice-log</include>
-                    <!-- Not to compile against: the server that is measured runs in a JVM of its own. -->
-                    <include>io.sluice:sluice-app:*:*:runtime</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

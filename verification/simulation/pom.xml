@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-simulation</artifactId>
@@ -40,26 +40,6 @@
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-gateway:*:*:test</include>
-                    <!-- Its stand-ins for tenants and clients. -->
-                    <include>io.sluice:sluice-gateway:*:test-jar:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

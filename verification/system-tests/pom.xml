@@ -6,7 +6,7 @@
     <groupId>io.sluice</groupId>
     <artifactId>sluice-parent</artifactId>
     <version>0.7.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../parent/pom.xml</relativePath>
   </parent>
 
   <artifactId>sluice-system-tests</artifactId>
@@ -115,33 +115,6 @@
                 <!-- Its fork has the number of an earlier one, whose log must stay. -->
                 <system.tests.log>${project.build.directory}/system-tests-alone.log</system.tests.log>
               </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <includes>
-                    <include>io.sluice:sluice-app</include>
-                    <include>io.sluice:sluice-client</include>
-                    <include>io.sluice:sluice-testkit:*:*:test</include>
-                    <include>io.sluice:sluice-nodes:*:*:test</include>
-                    <!-- The command for people, started as they do. -->
-                    <include>io.sluice:sluice-cli:*:*:test</include>
-                    <!-- Its faults and their judge. -->
-                    <include>io.sluice:sluice-benchmark:*:*:test</include>
-                    <!-- Its file layer that loses what was not forced. -->
-                    <include>io.sluice:sluice-log:*:test-jar:test</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
             </configuration>
           </execution>
         </executions>

@@ -33,7 +33,7 @@ final class AdaptersTest {
         assertThat(Module.ADAPTERS).contains(Module.FORMAT0);
         assertThat(Module.ADAPTERS)
                 .filteredOn(adapter -> Ours.classes().stream().noneMatch(adapter::owns))
-                .as("adapters to enter in pom.xml (modules, dependencyManagement) and in app/pom.xml")
+                .as("adapters to enter in pom.xml, parent/pom.xml and app/pom.xml")
                 .isEmpty();
     }
 

@@ -120,6 +120,19 @@ final class Module {
         return Optional.ofNullable(BY_ROOT_PACKAGE.get(end < 0 ? name : name.substring(0, end)));
     }
 
+    /** Returns the module whose main sources are in this directory of the checkout. */
+    static Optional<Module> in(Path directory) {
+        return BY_ROOT_PACKAGE.values().stream()
+                .filter(module -> Files.isDirectory(
+                        directory.resolve("src/main/java").resolve(module.rootPackage.replace('.', '/'))))
+                .findAny();
+    }
+
+    /** Whether the module needs the jars of a node, to start it in a child JVM. */
+    boolean startsNodes() {
+        return this == TESTKIT || this == BENCHMARK;
+    }
+
     boolean owns(JavaClass type) {
         return of(type).equals(Optional.of(this));
     }
