@@ -1,6 +1,7 @@
 package io.sluice.queuegroups.machine.context;
 
 import io.sluice.protocol.ConsumerMode;
+import io.sluice.protocol.DelayHeader;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.KeyFilter;
@@ -197,7 +198,7 @@ public record QueueDefinition(
 
     /** Returns whether the queue stores the waiting messages of a delayed exchange. */
     public boolean isDelayQueue() {
-        return role.kind() == QueueRole.Kind.DELAYS;
+        return DelayHeader.isDelayQueue(name);
     }
 
     /** Returns whether the keys of new messages are not recorded, so that they can share a run (ADR 0161). */
