@@ -12,10 +12,8 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.api.FlowAccess;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -54,15 +52,13 @@ final class QueueMaker {
         this.caller = connection.gateway.caller();
     }
 
-    /** Null for a temporary queue, and for a missing one. */
+    /** Returns the queue's definition, or null if the queue is temporary or does not exist. */
     @Nullable
     QueueView defined(QueueAddress queue) {
-        TenantView tenant = node.directory().tenant(caller.key().tenantId());
-        GroupView group = tenant == null ? null : tenant.group(queue.group());
-        return group == null ? null : group.queues().get(queue.queue());
+        return node.directory().queue(caller.key().tenantId(), queue);
     }
 
-    /** The shard may know of a new queue a moment before this node does. */
+    /** Waits until this node's directory has the definition of a queue. The shard may have it a moment earlier. */
     Future<QueueView> awaitDefined(QueueAddress queue) {
         Verdict later = new Verdict.Refused(ErrorCode.UNAVAILABLE, "", queue + " is being changed: try again", 0);
         return requests.administer(() -> Future.succeededFuture(defined(queue) == null ? later : Verdict.ADMITTED))

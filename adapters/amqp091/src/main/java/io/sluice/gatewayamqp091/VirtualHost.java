@@ -12,10 +12,8 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RabbitArguments;
 import io.sluice.tenantmanager.api.Directory;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.TenantView;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +29,7 @@ record VirtualHost(String name, String group, QueueAdmin.Caller caller, Director
     /** Null for a queue that is local or missing. */
     @Nullable
     QueueView defined(String queue) {
-        TenantView tenant = directory.tenant(caller.key().tenantId());
-        GroupView view = tenant == null ? null : tenant.groups().get(group);
-        return view == null ? null : view.queues().get(MappedNames.queue(queue));
+        return directory.queuesOf(caller.key().tenantId(), group).get(MappedNames.queue(queue));
     }
 
     boolean hasPartitions(String queue) {

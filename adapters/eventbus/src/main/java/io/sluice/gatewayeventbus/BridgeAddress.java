@@ -4,7 +4,6 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,6 @@ final class BridgeAddress {
     }
 
     private static @Nullable QueueView viewOf(QueueAddress queue, @Nullable TenantView tenant) {
-        GroupView group = tenant == null ? null : tenant.group(queue.group());
-        return group == null ? null : group.queues().get(queue.queue());
+        return tenant == null ? null : tenant.queuesOf(queue.group()).get(queue.queue());
     }
 }

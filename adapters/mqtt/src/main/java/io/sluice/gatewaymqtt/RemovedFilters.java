@@ -3,6 +3,7 @@ package io.sluice.gatewaymqtt;
 import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.sessionstate.StoredMqttSession;
 import io.sluice.tenantmanager.api.QueueView;
+import io.sluice.tenantmanager.api.TopicRules;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -82,8 +83,8 @@ final class RemovedFilters {
 
     /** Clients of a queue with the rules of format 3 may rely on UNSUBSCRIBE to drop messages. */
     private boolean isEnabled() {
-        QueueView topics = TopicQueueSetup.find(
-                context.link().loop.directory, context.access().principal.tenantId());
+        QueueView topics =
+                context.link().loop.directory.queue(context.access().principal.tenantId(), TopicRules.QUEUE);
         return topics != null
                 && topics.options().get(QueueOption.ABSENT_SESSIONS).equals("bound");
     }

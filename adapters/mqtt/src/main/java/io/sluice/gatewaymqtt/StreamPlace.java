@@ -7,10 +7,8 @@ import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionSpec;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.TenantView;
 
 /**
  * The subscription in which a session keeps its place in a stream that it reads as {@code $queue/GROUP/QUEUE}.
@@ -47,10 +45,8 @@ final class StreamPlace {
 
     /** The consumers of a stream with a default subscription share that one. */
     private static boolean isReadAlone(SessionContext context, QueueAddress address) {
-        TenantView tenant =
-                context.link().loop.directory.tenant(context.access().principal.tenantId());
-        GroupView group = tenant == null ? null : tenant.group(address.group());
-        QueueView queue = group == null ? null : group.queues().get(address.queue());
+        QueueView queue =
+                context.link().loop.directory.queue(context.access().principal.tenantId(), address);
         return queue != null
                 && queue.labels().containsKey(KafkaNames.MARK)
                 && queue.options().get(QueueOption.FORM) == GroupForm.STREAM

@@ -39,11 +39,7 @@ final class PulsarLoop implements LoopProtocol {
         this.node = node;
         this.services = services;
         this.meters = services.meters(PulsarProtocol.NAME);
-        this.control = new QueueChangeScheduler<>(
-                services.timers(),
-                verdict -> verdict instanceof Verdict.Refused refused
-                        && refused.code().retryable(),
-                QueueChanges.NOT_READY);
+        this.control = QueueChangeScheduler.ofVerdicts(services.timers());
         this.texts = new RefusalEventLimiter(services.timers());
     }
 

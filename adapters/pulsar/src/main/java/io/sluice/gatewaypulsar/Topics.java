@@ -12,12 +12,10 @@ import io.sluice.protocol.Partitions;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.RabbitArguments;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -93,16 +91,10 @@ final class Topics {
         }
     }
 
-    private Map<String, QueueView> queuesOf(String group) {
-        TenantView tenant = loop.node.directory().tenant(principal.tenantId());
-        GroupView found = tenant == null ? null : tenant.group(group);
-        return found == null ? Map.of() : found.queues();
-    }
-
     /** Returns the queue of any form, or null. The caller checks the permission first. */
     @Nullable
     QueueView queue(QueueAddress address) {
-        return queuesOf(address.group()).get(address.queue());
+        return loop.node.directory().queue(principal.tenantId(), address);
     }
 
     static boolean isStream(QueueView queue) {
@@ -120,7 +112,7 @@ final class Topics {
     Map<TopicName, Integer> list(String namespace) {
         String group = TopicName.groupOf(namespace);
         Map<TopicName, Integer> found = new TreeMap<>(Comparator.comparing(TopicName::local));
-        queuesOf(group).forEach((queue, view) -> {
+        loop.node.directory().queuesOf(principal.tenantId(), group).forEach((queue, view) -> {
             if (isStream(view) && isVisible(new QueueAddress(group, queue))) {
                 String alias = view.options().get(QueueOption.ALIAS);
                 found.put(new TopicName(namespace, alias.isEmpty() ? queue : alias, -1), partitionsOf(view));

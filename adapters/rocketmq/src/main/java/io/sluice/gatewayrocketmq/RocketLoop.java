@@ -27,11 +27,7 @@ final class RocketLoop implements LoopProtocol {
         this.node = node;
         this.services = services;
         this.meters = services.meters(RocketProtocol.NAME);
-        this.control = new QueueChangeScheduler<>(
-                services.timers(),
-                verdict -> verdict instanceof Verdict.Refused refused
-                        && refused.code().retryable(),
-                Topics.NOT_READY);
+        this.control = QueueChangeScheduler.ofVerdicts(services.timers());
         this.texts = new RefusalEventLimiter(services.timers());
     }
 

@@ -11,7 +11,6 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MappedNames;
 import io.sluice.protocol.QueueAddress;
 import io.sluice.protocol.QueueOption;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.QueueAdmin;
@@ -35,8 +34,6 @@ final class Topics {
     static final String BROKER = "sluice";
     static final String RETRY_PREFIX = "%RETRY%";
     static final String DEAD_LETTER_PREFIX = "%DLQ%";
-    static final Verdict NOT_READY =
-            new Verdict.Refused(ErrorCode.UNAVAILABLE, "", "the topic is still being created: try again", 0);
 
     /** What the option {@code alias} holds. */
     private static final int MAX_NAME_BYTES = 255;
@@ -145,7 +142,7 @@ final class Topics {
     Topic find(String name) {
         String queue = queueOf(name);
         TenantView tenant = link.loop.node.directory().tenant(tenantId());
-        QueueView first = queuesOf(tenant).get(queue);
+        QueueView first = tenant == null ? null : tenant.queuesOf(home).get(queue);
         if (tenant == null || first == null) {
             return null;
         } else if (first.options().get(QueueOption.FORM) != GroupForm.STREAM) {
@@ -170,7 +167,7 @@ final class Topics {
     /** Returns the queue with that {@link Topic#id}, or null. @param likelyQueue is tried first */
     @Nullable
     String queueWithId(long id, String likelyQueue) {
-        Map<String, QueueView> queues = queuesOf(link.loop.node.directory().tenant(tenantId()));
+        Map<String, QueueView> queues = link.loop.node.directory().queuesOf(tenantId(), home);
         QueueView likely = queues.get(likelyQueue);
         return likely != null && likely.lastingId() == id
                 ? likelyQueue
@@ -185,17 +182,12 @@ final class Topics {
     @Nullable
     Topic streamOf(String queue) {
         TenantView tenant = link.loop.node.directory().tenant(tenantId());
-        QueueView first = queuesOf(tenant).get(queue);
+        QueueView first = tenant == null ? null : tenant.queuesOf(home).get(queue);
         if (tenant == null || first == null || first.options().get(QueueOption.FORM) != GroupForm.STREAM) {
             return null;
         }
         String alias = first.options().get(QueueOption.ALIAS);
         return new Topic(alias.isEmpty() ? queue : alias, tenant, home, queue, first);
-    }
-
-    private Map<String, QueueView> queuesOf(@Nullable TenantView tenant) {
-        GroupView group = tenant == null ? null : tenant.groups().get(home);
-        return group == null ? Map.of() : group.queues();
     }
 
     /** Creates a missing topic if the key may manage it. The futures for one name complete in order. */
@@ -256,23 +248,13 @@ final class Topics {
                         QueueOption.MAX_AGE_MS.label(),
                         NEW_RETENTION_MS),
                 labels);
-        return new QueueCreation(link.loop.node.admin(), link.gateway.caller(), address, settings);
+        RocketNode node = link.loop.node;
+        return new QueueCreation(node.directory(), node.admin(), link.gateway.caller(), address, settings);
     }
 
+    /** Performs one attempt. It succeeds as soon as the topic exists, whichever client has created it. */
     private Future<Verdict> create(String name, QueueCreation creation) {
-        if (find(name) != null) {
-            return Future.succeededFuture(Verdict.ADMITTED);
-        }
-        return creation.attempt().map(verdict -> {
-            if (find(name) != null) {
-                return Verdict.ADMITTED;
-            }
-            return verdict instanceof Verdict.Refused && !is(verdict, ErrorCode.ALREADY_EXISTS) ? verdict : NOT_READY;
-        });
-    }
-
-    private static boolean is(Verdict verdict, ErrorCode code) {
-        return verdict instanceof Verdict.Refused refused && refused.code() == code;
+        return creation.attempt().map(verdict -> find(name) == null ? verdict : Verdict.ADMITTED);
     }
 
     /**

@@ -18,7 +18,6 @@ import io.sluice.tenantmanager.api.Permissions;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueAdmin.Settings;
 import io.sluice.tenantmanager.api.QueueView;
-import io.sluice.tenantmanager.api.TenantView;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -111,8 +110,7 @@ final class QueueActions {
 
     /** Another client made the queue just now, as when all instances of an application start at once. */
     private void answerRival(SqsRequest request, QueueAddress queue, Map<String, String> attributes) {
-        TenantView tenant = directory.tenant(request.tenant().tenantId());
-        QueueView present = tenant == null ? null : SqsRequest.view(tenant, queue);
+        QueueView present = directory.queue(request.tenant().tenantId(), queue);
         if (present == null) {
             // It is not in force yet. SDKs ask again.
             request.reply().refuse(unavailable());

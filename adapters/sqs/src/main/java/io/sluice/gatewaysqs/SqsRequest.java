@@ -8,7 +8,6 @@ import io.sluice.gatewaysqs.wire.Action;
 import io.sluice.gatewaysqs.wire.Fault;
 import io.sluice.gatewaysqs.wire.Parameters;
 import io.sluice.protocol.QueueAddress;
-import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.QueueView;
 import io.sluice.tenantmanager.api.TenantView;
@@ -73,12 +72,7 @@ record SqsRequest(
 
     @Nullable
     QueueView view(QueueAddress address) {
-        return view(tenant, address);
-    }
-
-    static @Nullable QueueView view(TenantView tenant, QueueAddress address) {
-        GroupView group = tenant.groups().get(address.group());
-        return group == null ? null : group.queues().get(address.queue());
+        return tenant.queuesOf(address.group()).get(address.queue());
     }
 
     QueueAttributes attributes() {

@@ -26,6 +26,9 @@ public final class FakeQueueAdmin implements QueueAdmin {
     /** The same for requests that make, change or delete a queue. */
     public final ArrayDeque<Future<Verdict>> queueFaults = new ArrayDeque<>();
 
+    /** The same for checks. */
+    public final ArrayDeque<Future<Verdict>> checkFaults = new ArrayDeque<>();
+
     public int checkCount;
 
     private final FakeTenants tenants;
@@ -129,7 +132,7 @@ public final class FakeQueueAdmin implements QueueAdmin {
     @Override
     public Future<Verdict> check(Caller caller, QueueAddress queue, Settings settings) {
         checkCount++;
-        return Future.succeededFuture(Verdict.ADMITTED);
+        return checkFaults.isEmpty() ? Future.succeededFuture(Verdict.ADMITTED) : checkFaults.remove();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.sluice.tenantmanager.api;
 
+import io.sluice.protocol.QueueAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,17 @@ public interface Directory {
     /** The tenant by its name, or null. */
     @Nullable
     TenantView tenant(String name);
+
+    /** Returns the defined queues of a group by name, or an empty map if the tenant or the group does not exist. */
+    default Map<String, QueueView> queuesOf(long tenantId, String group) {
+        TenantView tenant = tenant(tenantId);
+        return tenant == null ? Map.of() : tenant.queuesOf(group);
+    }
+
+    /** Returns the definition of a queue, or null if the queue is temporary or does not exist. */
+    default @Nullable QueueView queue(long tenantId, QueueAddress address) {
+        return queuesOf(tenantId, address.group()).get(address.queue());
+    }
 
     /** The signing key with that access key id, or null; so a request of nobody need not be read to its end. */
     @Nullable

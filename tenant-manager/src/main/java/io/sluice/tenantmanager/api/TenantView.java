@@ -41,6 +41,12 @@ public record TenantView(
         return groups.get(Partitions.stored(address));
     }
 
+    /** Returns the defined queues of a {@link #group} by name, or an empty map if the group does not exist. */
+    public Map<String, QueueView> queuesOf(String group) {
+        GroupView view = group(group);
+        return view == null ? Map.of() : view.queues();
+    }
+
     /** The greatest number of partitions in a group. */
     public int maxPartitions(String home) {
         int count = 1;

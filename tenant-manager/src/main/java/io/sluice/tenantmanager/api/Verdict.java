@@ -7,6 +7,11 @@ public sealed interface Verdict {
     /** Go on. */
     Admitted ADMITTED = new Admitted();
 
+    /** Returns whether this is a refusal with the given code. */
+    default boolean isRefusal(ErrorCode code) {
+        return this instanceof Refused refused && refused.code() == code;
+    }
+
     record Admitted() implements Verdict {}
 
     /**

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one topic. Each method is an attempt that {@link ControlCalls} may repeat, and looks at the topic anew.
- * <em>Confined to:</em> the client's event loop.
+ * Creates, changes or deletes one topic for a Kafka client. A method performs one attempt, which {@link ControlCalls}
+ * may retry, so each attempt looks the topic up again. <em>Confined to:</em> the client's event loop.
  */
 final class TopicChange {
     private final KafkaClient client;
@@ -42,7 +42,10 @@ final class TopicChange {
         this.validateOnly = validateOnly;
     }
 
-    /** Lines the attempts up, unless the name or the permission is wrong. */
+    /**
+     * Queues the change in {@link ControlCalls}. Returns the error at once if the name cannot be that of a topic, or
+     * if the API key may not manage the topic.
+     */
     Future<AdminOutcome> run(ControlCalls calls, Supplier<Future<AdminOutcome>> attempt) {
         TopicLookup.Found found = find();
         return found.topic() != null || isUnknown(found)
@@ -50,20 +53,25 @@ final class TopicChange {
                 : AdminOutcome.of(found).now();
     }
 
-    /** @param settings with the same mark in each attempt */
+    /**
+     * Creates the topic, or only validates the settings.
+     *
+     * @param settings must have the same {@link KafkaNames#MARK} in each attempt, by which a retry recognises the topic
+     *     that an earlier attempt has created
+     */
     Future<AdminOutcome> create(QueueAdmin.Settings settings) {
-        AdminOutcome known = made(settings);
+        AdminOutcome known = creationOutcome(settings);
         if (!known.isOpen()) {
             return known.now();
         } else if (validateOnly) {
             return admin.check(caller(), address(), settings).map(AdminOutcome::of);
         }
-        return define(settings).compose(verdict -> {
-            AdminOutcome now = made(settings);
+        return creation(settings).create(GroupForm.STREAM).compose(verdict -> {
+            AdminOutcome now = creationOutcome(settings);
             if (!now.isOpen() || !(verdict instanceof Verdict.Refused)) {
                 return now.now();
             }
-            return is(verdict, ErrorCode.ALREADY_EXISTS)
+            return verdict.isRefusal(ErrorCode.ALREADY_EXISTS)
                     ? unlessDefined(AdminOutcome.of(verdict))
                     : AdminOutcome.of(verdict).now();
         });
@@ -71,7 +79,7 @@ final class TopicChange {
 
     /** Returns the attempt that creates the topic at its first use. */
     Supplier<Future<AdminOutcome>> creationOnUse(QueueAdmin.Settings settings) {
-        QueueCreation creation = new QueueCreation(admin, caller(), address(), settings);
+        QueueCreation creation = creation(settings);
         return () -> isUnknown(find())
                 ? creation.checkQuota()
                         .compose(quota -> quota instanceof Verdict.Refused
@@ -80,14 +88,15 @@ final class TopicChange {
                 : AdminOutcome.DONE.now();
     }
 
-    private Future<Verdict> define(QueueAdmin.Settings settings) {
-        return admin.createGroup(caller(), client.group(), GroupForm.STREAM)
-                .compose(group -> group instanceof Verdict.Refused
-                        ? Future.succeededFuture(group)
-                        : admin.create(caller(), address(), settings));
+    private QueueCreation creation(QueueAdmin.Settings settings) {
+        return new QueueCreation(client.node().directory(), admin, caller(), address(), settings);
     }
 
-    private AdminOutcome made(QueueAdmin.Settings settings) {
+    /**
+     * Returns the outcome of the creation according to this node's directory. It is open while the topic is missing,
+     * and {@code TOPIC_ALREADY_EXISTS} if the topic has the mark of another request.
+     */
+    private AdminOutcome creationOutcome(QueueAdmin.Settings settings) {
         TopicLookup.Found found = find();
         KafkaTopic topic = found.topic();
         if (topic == null) {
@@ -100,7 +109,7 @@ final class TopicChange {
                 : new AdminOutcome(KafkaError.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
     }
 
-    /** Spares a topic that has taken the name while the call waited. */
+    /** Deletes the topic if it still has the id. Another topic may have taken the name while the call waited. */
     Future<AdminOutcome> delete(long topicId) {
         KafkaTopic now = find().topic();
         return triedId == null && (now == null || now.id() != topicId)
@@ -114,17 +123,21 @@ final class TopicChange {
             return AdminOutcome.DONE.now();
         }
         return withTopic(topic -> admin.delete(caller(), address()).map(verdict -> {
-            if (triedId != null && is(verdict, ErrorCode.NOT_FOUND)) {
+            if (triedId != null && verdict.isRefusal(ErrorCode.NOT_FOUND)) {
                 return AdminOutcome.DONE;
             }
-            note(topic.id(), verdict);
+            recordIfUncertain(topic.id(), verdict);
             AdminOutcome outcome = AdminOutcome.of(verdict);
-            // Only a move of its group stands in the way of a stream's deletion.
-            return is(verdict, ErrorCode.ALREADY_EXISTS) ? AdminOutcome.again(outcome.message()) : outcome;
+            // For a stream, ALREADY_EXISTS means that its group is being moved, so a retry can succeed.
+            return verdict.isRefusal(ErrorCode.ALREADY_EXISTS) ? AdminOutcome.again(outcome.message()) : outcome;
         }));
     }
 
-    /** @param assignedCount for how many new partitions the request names brokers; -1 for none */
+    /**
+     * Raises the number of the topic's partitions to {@code count}.
+     *
+     * @param assignedCount for how many new partitions the request names brokers; -1 for none
+     */
     Future<AdminOutcome> grow(int count, int assignedCount) {
         return withTopic(topic -> {
             int added = count - topic.partitions();
@@ -163,45 +176,53 @@ final class TopicChange {
     /**
      * Stores settings that were computed from a definition, and asks for another attempt if that was outdated.
      *
-     * @param seen null to make the queue
+     * @param seen the definition, or null to create the queue
      */
     Future<AdminOutcome> change(@Nullable QueueView seen, QueueAdmin.Settings settings) {
         if (validateOnly) {
             return admin.check(caller(), address(), settings).map(AdminOutcome::of);
         }
         Future<Verdict> stored = seen == null
-                ? define(settings)
-                : admin.changeIf(caller(), address(), seen.version(), settings)
-                        .andThen(ended -> note(seen.lastingId(), ended.result()));
+                ? creation(settings).create(GroupForm.STREAM)
+                : admin.changeIf(caller(), address(), seen.version(), settings);
         return stored.map(verdict -> {
+            if (seen != null) {
+                recordIfUncertain(seen.lastingId(), verdict);
+            }
             QueueView now = client.topics().queue(address().queue());
             boolean outdated = now == null || seen == null || now.version() != seen.version();
             AdminOutcome outcome = AdminOutcome.of(verdict);
-            return outdated && is(verdict, ErrorCode.ALREADY_EXISTS) ? AdminOutcome.again(outcome.message()) : outcome;
+            return outdated && verdict.isRefusal(ErrorCode.ALREADY_EXISTS)
+                    ? AdminOutcome.again(outcome.message())
+                    : outcome;
         });
     }
 
-    /** This node may lag, or the topic is not ready yet. An empty change asks the control log whether it exists. */
+    /**
+     * Returns the given outcome if the control shard has no definition of the queue, which an empty change reveals. If
+     * it has one, this node's directory lags or the topic is not ready yet, and the outcome calls for a retry.
+     */
     private Future<AdminOutcome> unlessDefined(AdminOutcome outcome) {
         return admin.changeIf(caller(), address(), 0, new QueueAdmin.Settings(Map.of(), Map.of()))
                 .map(verdict -> {
-                    if (is(verdict, ErrorCode.NOT_FOUND)) {
+                    if (verdict.isRefusal(ErrorCode.NOT_FOUND)) {
                         return outcome;
                     }
-                    return verdict instanceof Verdict.Refused && !is(verdict, ErrorCode.ALREADY_EXISTS)
+                    return verdict instanceof Verdict.Refused && !verdict.isRefusal(ErrorCode.ALREADY_EXISTS)
                             ? AdminOutcome.of(verdict)
                             : notReady();
                 });
     }
 
-    private void note(long topicId, Verdict verdict) {
-        if (is(verdict, ErrorCode.UNAVAILABLE)) {
+    /** Records the topic's id if the change may have been applied although it has failed. */
+    private void recordIfUncertain(long topicId, Verdict verdict) {
+        if (verdict.isRefusal(ErrorCode.UNAVAILABLE)) {
             triedId = topicId;
         }
     }
 
     private AdminOutcome notReady() {
-        return AdminOutcome.again("topic '" + name + "' is still being made: send the request again");
+        return AdminOutcome.again("topic '" + name + "' is still being created: send the request again");
     }
 
     private TopicLookup.Found find() {
@@ -218,9 +239,5 @@ final class TopicChange {
 
     private static boolean isUnknown(TopicLookup.Found found) {
         return found.error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
-    }
-
-    private static boolean is(Verdict verdict, ErrorCode code) {
-        return verdict instanceof Verdict.Refused refused && refused.code() == code;
     }
 }

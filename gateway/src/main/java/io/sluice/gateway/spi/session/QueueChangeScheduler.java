@@ -2,6 +2,8 @@ package io.sluice.gateway.spi.session;
 
 import io.sluice.gateway.spi.HeapCharge;
 import io.sluice.gateway.spi.Timers;
+import io.sluice.protocol.ErrorCode;
+import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -22,6 +24,10 @@ import java.util.function.Supplier;
  * @param <T> the outcome of an attempt
  */
 public final class QueueChangeScheduler<T> {
+    /** The verdict for a change that has not taken effect yet. */
+    public static final Verdict NOT_READY =
+            new Verdict.Refused(ErrorCode.UNAVAILABLE, "", "the topic is still being created or changed: try again", 0);
+
     /** Half of what a tenant may have open on a node, which leaves room for its use of the admin API. */
     private static final int MAX_AT_ONCE = 4;
 
@@ -53,6 +59,15 @@ public final class QueueChangeScheduler<T> {
         this.isOpen = isOpen;
         this.tooLate = tooLate;
         this.timers = timers;
+    }
+
+    /** Returns a scheduler that retries each attempt whose refusal has a retryable code. */
+    public static QueueChangeScheduler<Verdict> ofVerdicts(Timers timers) {
+        return new QueueChangeScheduler<>(
+                timers,
+                verdict -> verdict instanceof Verdict.Refused refused
+                        && refused.code().retryable(),
+                NOT_READY);
     }
 
     /** Makes attempts while their outcome is open. None begins after that time. */

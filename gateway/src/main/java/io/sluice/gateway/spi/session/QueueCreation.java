@@ -3,55 +3,103 @@ package io.sluice.gateway.spi.session;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueAddress;
+import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.Verdict;
 import io.vertx.core.Future;
 
 /**
- * Creates the queue of a topic at its first use, for protocols whose topics are streams. <em>Confined to:</em> the
- * client's event loop.
+ * Creates one queue, and its group if that is missing, for a client of an adapter (ADR 0294). Each method performs one
+ * attempt. The adapter retries with a {@link QueueChangeScheduler} or with {@link GatewayRequests#administer}. Retries
+ * of {@link #attempt} and {@link #checkQuota} must use the same instance. <em>Confined to:</em> the client's event loop.
  */
 public final class QueueCreation {
+    private final Directory directory;
     private final QueueAdmin admin;
     private final QueueAdmin.Caller caller;
     private final QueueAddress queue;
     private final QueueAdmin.Settings settings;
 
     /** A check in each attempt would use up a low rate of operations, and leave none of it for the creation. */
-    private boolean checked;
+    private boolean quotaChecked;
 
-    public QueueCreation(QueueAdmin admin, QueueAdmin.Caller caller, QueueAddress queue, QueueAdmin.Settings settings) {
+    /** Whether an attempt has found the queue missing, and so may have created it. */
+    private boolean wasMissing;
+
+    public QueueCreation(
+            Directory directory,
+            QueueAdmin admin,
+            QueueAdmin.Caller caller,
+            QueueAddress queue,
+            QueueAdmin.Settings settings) {
+        this.directory = directory;
         this.admin = admin;
         this.caller = caller;
         this.queue = queue;
         this.settings = settings;
     }
 
-    /** Makes one attempt to create the queue, and its group if that is missing. */
+    /**
+     * Runs {@link #checkQuota} and {@link #create}, unless this node's directory has the queue. A new group is one of
+     * streams. Returns the refusal of either step, with these exceptions:
+     *
+     * <ul>
+     *   <li>If the queue exists before the attempt, the verdict is {@code ALREADY_EXISTS} in the first attempt, and
+     *       {@link Verdict#ADMITTED} in later ones.
+     *   <li>If this or another client has created the queue, but the directory does not have it yet, the verdict is
+     *       {@link QueueChangeScheduler#NOT_READY}, which calls for another attempt.
+     * </ul>
+     */
     public Future<Verdict> attempt() {
+        if (exists()) {
+            return Future.succeededFuture(
+                    wasMissing
+                            ? Verdict.ADMITTED
+                            : new Verdict.Refused(
+                                    ErrorCode.ALREADY_EXISTS, "", "queue " + queue + " exists already", 0));
+        }
+        wasMissing = true;
         return checkQuota()
-                .compose(quota -> quota instanceof Verdict.Refused
-                        ? Future.succeededFuture(quota)
-                        : admin.createGroup(caller, queue.group(), GroupForm.STREAM))
+                .compose(quota ->
+                        quota instanceof Verdict.Refused ? Future.succeededFuture(quota) : create(GroupForm.STREAM))
+                .map(verdict -> {
+                    boolean created =
+                            !(verdict instanceof Verdict.Refused) || verdict.isRefusal(ErrorCode.ALREADY_EXISTS);
+                    return created && !exists() ? QueueChangeScheduler.NOT_READY : verdict;
+                });
+    }
+
+    /**
+     * Creates the group if it is missing, and then the queue. Returns the first refusal.
+     *
+     * @param groupForm the default queue type of a new group
+     */
+    public Future<Verdict> create(GroupForm groupForm) {
+        return admin.createGroup(caller, queue.group(), groupForm)
                 .compose(group -> group instanceof Verdict.Refused
                         ? Future.succeededFuture(group)
                         : admin.create(caller, queue, settings));
     }
 
     /**
-     * Clients ask for a missing topic again and again, so a full quota is found without a log entry. If the rate
-     * refuses this check, the creation itself finds the quota.
+     * Returns a refusal if the queue would exceed a quota. The check writes no log entry, which matters because clients
+     * request a missing topic again and again. Any other refusal of the check, such as throttling, is ignored, since
+     * the creation enforces the quota too.
      */
     public Future<Verdict> checkQuota() {
-        if (checked) {
+        if (quotaChecked) {
             return Future.succeededFuture(Verdict.ADMITTED);
         }
         return admin.check(caller, queue, settings).map(verdict -> {
-            if (verdict instanceof Verdict.Refused refused && refused.code() == ErrorCode.QUOTA_EXCEEDED) {
+            if (verdict.isRefusal(ErrorCode.QUOTA_EXCEEDED)) {
                 return verdict;
             }
-            checked = true;
+            quotaChecked = true;
             return Verdict.ADMITTED;
         });
+    }
+
+    private boolean exists() {
+        return directory.queue(caller.key().tenantId(), queue) != null;
     }
 }

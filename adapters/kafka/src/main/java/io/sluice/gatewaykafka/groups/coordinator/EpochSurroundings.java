@@ -133,8 +133,6 @@ final class EpochSurroundings implements EpochHost {
     }
 
     private @Nullable QueueView queue(String name) {
-        TenantView tenant = node.directory().tenant(key.tenantId());
-        GroupView home = tenant == null ? null : tenant.groups().get(key.home());
-        return home == null ? null : home.queues().get(name);
+        return node.directory().queuesOf(key.tenantId(), key.home()).get(name);
     }
 }
