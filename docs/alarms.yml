@@ -77,7 +77,7 @@ groups:
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.log }} has no leader: its queues take and deliver nothing"
+          summary: "{{ $labels.log }} has no leader: its queues accept and deliver no messages"
           runbook: operations/runbooks.md#a-node-does-not-come-back
       - alert: SluiceCommandsFail
         expr: increase(sluice_shard_failed_commands_total[5m]) > 0
@@ -92,7 +92,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary:
-            "{{ $labels.instance }} has {{ $value | humanize1024 }}B left and refuses publishes below log.reserveBytes"
+            "{{ $labels.instance }} has {{ $value | humanize1024 }}B free, and rejects publishes below log.reserveBytes"
           runbook: operations/runbooks.md#a-disk-fills-up
       # Both backup alerts expect one backup a day.
       - alert: SluiceBackupOld
@@ -114,7 +114,7 @@ groups:
         for: 30m
         labels: {severity: ticket}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full within a day if this goes on"
+          summary: "The disk of {{ $labels.instance }} will be full within a day at this rate"
           runbook: operations/runbooks.md#a-disk-fills-up
       - alert: SluiceLogSlow
         expr: sluice_shard_append_seconds{quantile="0.99"} > 0.1
@@ -144,14 +144,14 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} does not reach the grid, and grants tenants only its share of their rates"
+          summary: "{{ $labels.instance }} does not reach Hazelcast, and grants tenants only its share of their rates"
           runbook: operations/runbooks.md#tenant-x-is-slow
       - alert: SluiceGridApart
         expr: sluice_grid_missing_nodes > 0
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "The grid of {{ $labels.instance }} lacks {{ $value }} of the running nodes: check the grid ports"
+          summary: "Hazelcast on {{ $labels.instance }} lacks {{ $value }} of the running nodes: check its ports"
           runbook: operations/runbooks.md#tenant-x-is-slow
       - alert: SluiceTimeProvisional
         expr: max by (cluster, namespace, cluster_name) (sluice_cluster_time_provisional) == 1
@@ -184,7 +184,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "Somebody keeps trying wrong keys on {{ $labels.instance }}, or uses a key that has ended"
+          summary: "A client keeps trying wrong API keys on {{ $labels.instance }}, or uses a revoked or expired one"
           runbook: operations/alert-runbooks.md#logins-are-refused
 
   # Each alert about a tenant has the form "X * owners or X": it gets the labels owner and contact if the tenant has
@@ -470,7 +470,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.tenant }} has {{ $value }} more stuck queues or subscriptions than alarms can name"
+          summary: "{{ $labels.tenant }} has {{ $value }} more stuck queues or subscriptions than alerts can name"
           runbook: operations/runbooks.md#alerts-about-queues
       - alert: SluiceNobodyConsumes
         expr: |
@@ -584,7 +584,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: >-
-            Transaction {{ $labels.transactional_id | printf "%q" }} of {{ $labels.tenant }} holds readers back in
+            Transaction {{ $labels.transactional_id | printf "%q" }} of {{ $labels.tenant }} blocks readers in
             group {{ $labels.group }}
           runbook: operations/runbooks.md#a-transaction-holds-readers-back
       - alert: SluiceExpiryHeld
@@ -607,7 +607,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.tenant }} spends more than half of its time over a rate"
+          summary: "{{ $labels.tenant }} is throttled by a rate limit more than half of the time"
           runbook: operations/runbooks.md#tenant-x-is-slow
       - alert: SluiceQuotaReached
         expr: |
@@ -626,7 +626,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: "Tenants hold {{ $value | humanizePercentage }} of the heap account of {{ $labels.instance }}"
+          summary: "Tenants use {{ $value | humanizePercentage }} of the heap account of {{ $labels.instance }}"
           runbook: operations/runbooks.md#the-heap-account-fills-up
       - alert: SluiceHeapNearlyFull
         # A quarter more use would cause errors for the largest tenant. It has no `for`, since that tenant may change.
@@ -700,7 +700,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: >-
-            Subscription {{ $labels.subscription }} of {{ $labels.tenant }}/{{ $labels.queue }} holds
+            Subscription {{ $labels.subscription }} of {{ $labels.tenant }}/{{ $labels.queue }} retains
             {{ $value | humanize1024 }}B beyond the stream's retention
           runbook: operations/alert-runbooks.md#a-subscription-holds-retention-back
       - record: sluice:messages_dropped

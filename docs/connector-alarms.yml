@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Connector process {{ $labels.instance }} does not answer"
+          summary: "Connector process {{ $labels.instance }} does not respond"
           runbook: connectors/sink.md#watching-a-sink
       - alert: SluiceConnectorStopped
         expr: max by (job, connector) (sluice_connect_state{state="active"}) == 0

@@ -60,7 +60,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, tenant: a, group: g, transactional_id: "x\ny"}
             exp_annotations:
-              summary: 'Transaction "x\ny" of a holds readers back in group g'
+              summary: 'Transaction "x\ny" of a blocks readers in group g'
               runbook: operations/runbooks.md#a-transaction-holds-readers-back
   # The shard of g/stuck changes its leader after 6 minutes, and g/parts has partitions on two nodes.
   - interval: 1m

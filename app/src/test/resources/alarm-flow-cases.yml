@@ -345,5 +345,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, tenant: a, queue: g/s, subscription: slow}
             exp_annotations:
-              summary: Subscription slow of a/g/s holds 3kiB beyond the stream's retention
+              summary: Subscription slow of a/g/s retains 3kiB beyond the stream's retention
               runbook: operations/alert-runbooks.md#a-subscription-holds-retention-back

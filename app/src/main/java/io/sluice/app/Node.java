@@ -84,7 +84,7 @@ final class Node {
         reports.report();
         drain();
         boolean clean = parts.closeAll();
-        LOG.info("{}", clean ? "closed in order" : "closed, not everything in order");
+        LOG.info("{}", clean ? "shut down cleanly" : "shut down, but not all parts closed cleanly");
         return clean;
     }
 
@@ -103,7 +103,7 @@ final class Node {
                     .toCompletableFuture()
                     .get(2 * DRAIN_MS + Gateway.STORE_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("clients were not all gone in time: {}", e.toString());
+            LOG.warn("not all clients disconnected in time: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

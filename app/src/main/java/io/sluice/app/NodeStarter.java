@@ -247,8 +247,7 @@ final class NodeStarter {
             CertificateWatch certificate,
             AdminTokenSource source)
             throws IOException {
-        Handler<HttpServerRequest> admin =
-                StartStep.await("the admin interface", tenants.adminRoutes(description))::handle;
+        Handler<HttpServerRequest> admin = StartStep.await("the admin API", tenants.adminRoutes(description))::handle;
         OperatorRoutes routes =
                 new OperatorRoutes(vertx, readiness, registry, tenants::admitsOperator, tenants::admits, admin);
         readiness.require("the listeners for clients are not open yet", listening::get);
@@ -277,7 +276,7 @@ final class NodeStarter {
 
     private DataFolder openFolder() throws StartRefused {
         return parts.add(
-                "data folder",
+                "data directory",
                 DataFolder.open(
                         config.node().data(),
                         config.node().id(),
@@ -381,7 +380,7 @@ final class NodeStarter {
                 config.node().id(),
                 membership.controlMembers());
         parts.add("tenant manager", tenants);
-        parts.add("use of keys", tenants.keepKeyUse(data.keyUse()));
+        parts.add("use of API keys", tenants.keepKeyUse(data.keyUse()));
         membership.requireFits(needed.logs().voters(ClusterMap.CONTROL));
         if (!membership.isAlone()) {
             parts.add("usage reports", tenants.shareUsage(config.node().id(), entry.nodes(needed.vertx())));
@@ -482,8 +481,8 @@ final class NodeStarter {
         long heapBytes = Runtime.getRuntime().maxMemory();
         if (heapBytes < SMALL_HEAP_BYTES) {
             LOG.warn(
-                    "the heap of {} MB is small: at least 256 MB, better 512 MB, keep it from collecting all the time"
-                            + " (SLUICE_HEAP=512m)",
+                    "the heap of {} MB is small: give it at least 256 MB, or better 512 MB, to avoid"
+                            + " constant garbage collection (SLUICE_HEAP=512m)",
                     heapBytes >> 20);
         }
     }

@@ -40,9 +40,10 @@ final class Shutdown {
     void removed(String why) {
         try {
             LOG.warn(
-                    "the cluster does not count this node among its members ({}): it was removed, and ends now. "
-                            + "Each further start on this data folder ends too, so stop its service or pod. "
-                            + "To have it back, add it with `sluice node add` and start it on an empty data folder",
+                    "the cluster does not count this node among its members ({}): it was removed, and"
+                            + " exits now. It also exits at each further start on this data directory, so stop its"
+                            + " service or pod. To use the node again, add it with `sluice node add` and start it on"
+                            + " an empty data directory",
                     why);
         } finally {
             halt.run();
@@ -68,8 +69,8 @@ final class Shutdown {
     void fatal(String log, Throwable cause) {
         try {
             LOG.error(
-                    "the log {} can't keep its promises any more; this node ends now, without confirming anything. "
-                            + "What was confirmed is on disk. Cause: {}",
+                    "the log {} has failed; this node exits now, without confirming anything more. All"
+                            + " confirmed messages are on disk. Cause: {}",
                     log,
                     cause.toString(),
                     cause);

@@ -100,7 +100,8 @@ class ChartSignOnIT {
             assertThat(trust(okta)).contains("sign-in at");
             assertThat(signIn(okta, operators, "ann", "fresh").encode())
                     .contains("clientSecret, which this node lacks");
-            assertThat(call("GET", clients + "/v1/session", "e30.e30.AA", "")).contains("this port takes no roles");
+            assertThat(call("GET", clients + "/v1/session", "e30.e30.AA", ""))
+                    .contains("this port does not accept operators' roles");
             assertThat(encrypt()).contains("secret is in the data folder");
         } finally {
             node.close();

@@ -62,7 +62,7 @@ class MigrateCommandTest {
 
         for (Path data : List.of(dir, dir.resolve("n1"))) {
             assertThatThrownBy(() -> DataFolder.open(data, "n1", "sluice", 0))
-                    .hasMessageContaining("migration that is not finished");
+                    .hasMessageContaining("belongs to an unfinished restore or migration");
         }
     }
 

@@ -55,7 +55,9 @@ public final class Main {
                     CommandLine line = mistake.getCommandLine();
                     line.getErr().println("sluice: " + SluiceUrl.redact(String.valueOf(mistake.getMessage())));
                     suggest(mistake);
-                    line.getErr().println("`" + line.getCommandSpec().qualifiedName() + " --help` shows what there is");
+                    line.getErr()
+                            .println("`" + line.getCommandSpec().qualifiedName()
+                                    + " --help` lists the commands and options");
                     return CommandLine.ExitCode.USAGE;
                 })
                 // A message may start with an @.

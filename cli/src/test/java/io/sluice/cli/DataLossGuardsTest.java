@@ -55,7 +55,7 @@ class DataLossGuardsTest {
     @CsvSource({"3, 5, false", "3, 500, false", "3, 5, true", "2, 5, false"})
     void aNewClusterOfTheSameNameDeletesNoBackup(int format, long index, boolean hasRecord) throws IOException {
         assertThat(backUp(format, index, hasRecord)).isOne();
-        assertThat(err.toString()).contains("set up anew");
+        assertThat(err.toString()).contains("may have been recreated");
         assertThat(new BackupFolder(dir).ids()).containsExactly("0", "1");
     }
 

@@ -51,7 +51,7 @@ class TypedValuesTest {
         assertThat(Durations.toMs("--wait", "250ms")).isEqualTo(250);
         assertThat(Durations.toMs("--wait", "0")).isZero();
         assertThat(new Durations.Millis().convert("2m")).isEqualTo(120_000);
-        assertThatThrownBy(() -> Durations.toMs("--valid", "30")).hasMessageContaining("is no length of time");
+        assertThatThrownBy(() -> Durations.toMs("--valid", "30")).hasMessageContaining("is not a duration");
     }
 
     @Test

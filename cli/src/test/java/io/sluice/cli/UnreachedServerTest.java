@@ -50,7 +50,7 @@ class UnreachedServerTest {
     void aServerThatClosesMayWantTls() {
         String address = serve(new NetServerOptions(), NetSocket::close);
 
-        assertThat(listTenants("http://" + address)).contains("closed the connection without an answer");
+        assertThat(listTenants("http://" + address)).contains("closed the connection without a response");
     }
 
     @Test
@@ -70,7 +70,9 @@ class UnreachedServerTest {
                 new NetServerOptions(),
                 socket -> socket.end(Buffer.buffer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{")));
 
-        assertThat(listTenants("http://" + address)).contains("no answer from").doesNotContain("TLS");
+        assertThat(listTenants("http://" + address))
+                .contains("no response from")
+                .doesNotContain("TLS");
     }
 
     @Test

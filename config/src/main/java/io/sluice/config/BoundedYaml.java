@@ -146,7 +146,7 @@ public final class BoundedYaml implements Parser {
         }
         require(
                 charCount <= MOST_EXPANDED_MB << 20,
-                "stands for more than " + MOST_EXPANDED_MB + "MB of text: check its aliases");
+                "expands to more than " + MOST_EXPANDED_MB + "MB of text: check its aliases");
         require(
                 open.size() + extent.levels <= MOST_LEVELS,
                 "is nested more than " + MOST_LEVELS + " levels deep; is this the right file?");

@@ -130,7 +130,7 @@ public final class ConfigLoader {
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
             return constructor.newInstance(arguments);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("can't make " + record.getSimpleName(), e);
+            throw new IllegalStateException("cannot create " + record.getSimpleName(), e);
         }
     }
 }

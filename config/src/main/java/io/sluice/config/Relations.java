@@ -81,7 +81,7 @@ final class Relations {
                 "groups.gatewayLostMs",
                 config.groups().gatewayLostMs(),
                 gateway.resumeGraceMs(),
-                "gateway.resumeGraceMs, or a consumer could be gone before its client may have resumed it");
+                "gateway.resumeGraceMs, or a consumer could be closed before its grace period is over");
         gateway.proxies().forEach(this::checkProxy);
     }
 
@@ -140,9 +140,10 @@ final class Relations {
         if (!wanted && !isLoopback(host) && !config.cluster().allowsInsecure()) {
             problem(
                     "cluster.host",
-                    "is reached by other machines, and without TLS whoever reaches it can change and read everything:"
-                            + " set cluster.tls.cert, cluster.tls.key and cluster.tls.ca (`./sluice ca` makes them), or"
-                            + " cluster.insecure: true if the network is closed to all but the nodes");
+                    "is reached by other machines, and without TLS whoever reaches it can change and read"
+                            + " everything: set cluster.tls.cert, cluster.tls.key and cluster.tls.ca (`./sluice ca`"
+                            + " creates them), or cluster.insecure: true if the network is closed to all but the"
+                            + " nodes");
         }
     }
 
@@ -227,7 +228,7 @@ final class Relations {
         }
         listeners.forEach((other, address) -> {
             if (address.equals(host + ":" + port) || (address.endsWith(":" + port) && isAnyAddress(host, address))) {
-                problem(path, "is taken by " + other + "; ports must differ (0 takes any free one)");
+                problem(path, "is taken by " + other + "; ports must differ (0 takes any free port)");
             }
         });
         listeners.put(path, host + ":" + port);
@@ -248,7 +249,7 @@ final class Relations {
         if (!parts.matches() || (parts.group(2) != null && Integer.parseInt(parts.group(2)) > MAX_PORT)) {
             problem(path, "must be one HOST or HOST:PORT without a scheme, such as n1.example.org:9092 or [::1]:9092");
         } else if (parts.group(1).equals("0.0.0.0") || parts.group(1).equals("[::]")) {
-            problem(path, "is no address that clients can connect to: give this node's name or IP address");
+            problem(path, "is not an address that clients can connect to: give this node's name or IP address");
         }
     }
 
@@ -281,8 +282,8 @@ final class Relations {
         if (members.size() == 2) {
             problem(
                     "cluster.nodes",
-                    "names two nodes: neither could go on without the other, so two are less available than one; give"
-                            + " one node, or three or more");
+                    "names two nodes: neither could continue without the other, so two are less available"
+                            + " than one; give one node, or three or more");
         }
     }
 
@@ -319,8 +320,8 @@ final class Relations {
                     "log.tailCacheBytes",
                     ("the heap of %s is too small: (log.shards + 1) × log.tailCacheBytes = %s, ×"
                                     + " log.inFlightEntries × log.maxEntryBytes = %s, log.shards ×"
-                                    + " groups.maxPendingBytesPerTenant = %s and gateway.clientMemoryPercent = %s make"
-                                    + " %s, more than %d %% of it; lower them or raise SLUICE_HEAP")
+                                    + " groups.maxPendingBytesPerTenant = %s and gateway.clientMemoryPercent = %s"
+                                    + " add up to %s, more than %d %% of it; lower them or raise SLUICE_HEAP")
                             .formatted(
                                     mb(resources.heapBytes()),
                                     mb(tailBytes),
@@ -339,8 +340,8 @@ final class Relations {
         if (halfBytes < leastBytes) {
             problem(
                     path,
-                    ("half of it is %s, but must hold %d × gateway.maxFrameBytes = %s; raise it or SLUICE_HEAP,"
-                                    + " or lower gateway.maxFrameBytes")
+                    ("half of it is %s, but must fit %d × gateway.maxFrameBytes = %s; raise it or"
+                                    + " SLUICE_HEAP, or lower gateway.maxFrameBytes")
                             .formatted(mb(halfBytes), LARGE_FRAMES, mb(leastBytes)));
         }
         long allowedBytes = resources.directBytes() / 100 * UNSENT_SHARE_PERCENT;

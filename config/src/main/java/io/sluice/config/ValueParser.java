@@ -99,7 +99,7 @@ final class ValueParser {
 
     private static Parsed path(String text) {
         if (text.isBlank()) {
-            return Parsed.refused("must be the path of a folder");
+            return Parsed.refused("must be the path of a directory");
         }
         try {
             return Parsed.ok(Path.of(text));

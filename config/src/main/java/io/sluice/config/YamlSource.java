@@ -77,7 +77,7 @@ final class YamlSource {
         }
         if (!(node instanceof MappingNode mapping)) {
             String section = prefix.isEmpty() ? "the file" : prefix.substring(0, prefix.length() - 1);
-            problem(section, "", at(node), "must hold keys and values");
+            problem(section, "", at(node), "must contain keys and values");
             return;
         }
         Map<String, Node> seen = new HashMap<>();
@@ -87,7 +87,7 @@ final class YamlSource {
             if (first == null) {
                 entry(prefix, key, tuple);
             } else {
-                problem(prefix + key, "", at(tuple.getKeyNode()), "stands at " + at(first) + " already: keep one");
+                problem(prefix + key, "", at(tuple.getKeyNode()), "is set at " + at(first) + " already: keep one");
             }
         }
     }

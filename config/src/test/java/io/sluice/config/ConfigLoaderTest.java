@@ -97,7 +97,7 @@ class ConfigLoaderTest {
                                 + " 128MB",
                         "  - log.shards = \"65\" (" + file() + ":5): must be 1 to 64",
                         "  - log.batchBytes (" + file() + ":6): must be a plain value",
-                        "  - logging (" + file() + ":7): must hold keys and values",
+                        "  - logging (" + file() + ":7): must contain keys and values",
                         "  - logging.format = \"xml\" (environment variable SLUICE_LOGGING_FORMAT): must be one of"
                                 + " text, json",
                         "  - --htp-port (flag): is not a flag; did you mean --http-port?",
@@ -297,8 +297,8 @@ class ConfigLoaderTest {
     void refusesAKeyThatStandsTwice() {
         assertThat(refused("gateway: {tcpPort: 1}\nnode:\n  id: a\n  id: b\ngateway: {tcpPort: 2}", Map.of()))
                 .hasMessageContaining("2 mistakes")
-                .hasMessageMatching("(?s).*node.id \\(\\S+:4\\): stands at \\S+:3 already: keep one.*")
-                .hasMessageMatching("(?s).*gateway \\(\\S+:5\\): stands at \\S+:1 already.*");
+                .hasMessageMatching("(?s).*node.id \\(\\S+:4\\): is set at \\S+:3 already: keep one.*")
+                .hasMessageMatching("(?s).*gateway \\(\\S+:5\\): is set at \\S+:1 already.*");
     }
 
     @Test

@@ -144,10 +144,10 @@ paths:
         - name: keepMs
           in: query
           description: >-
-            A grace period that is never cut short. If the nodes lack room for it, the request is rejected with 409.
+            A grace period that is never cut short. If the nodes lack capacity for it, the request is rejected with 409.
             Without this parameter the grace period is 7 days, and ends early if disk space or memory runs short. If
-            chosen grace periods fill the room, a tenant without messages is then purged at once, and the deletion of
-            any other is rejected with 409.
+            chosen grace periods use up the capacity, a tenant without messages is then purged at once, and the deletion
+            of any other is rejected with 409.
           schema:
             type: integer
             format: int64
@@ -626,7 +626,7 @@ paths:
               $ref: "#/components/schemas/DeviceKeysPost"
       responses:
         "200":
-          description: All keys exist already.
+          description: All device keys exist already.
           content:
             application/json:
               schema:
@@ -1884,7 +1884,7 @@ paths:
       x-permission: manage
       summary: Change how a subscription divides its messages among its consumers
       description: >-
-        While the subscription has consumers or pull receives, it can only get the mode that keeps the promises of its
+        While the subscription has consumers or pull receives, it can only get the mode that keeps the guarantees of its
         queue's options, and only if it has none. The change is also refused if the queue's option `modes` declares the
         mode. Each partition decides by itself, and a 409 names the partitions that have the new mode. While partitions
         differ, the queue's list of subscriptions shows `default`. Needs format version 6.
@@ -2386,7 +2386,7 @@ paths:
                   maxLength: 200
       responses:
         "200":
-          description: The key is revoked, now or earlier.
+          description: The certificate's key is revoked, now or earlier.
           content:
             application/json:
               schema:
@@ -2805,7 +2805,7 @@ paths:
                     type: boolean
                   clusterKeys:
                     type: array
-                    description: The keys of the cluster's secret, in the order of this node's file.
+                    description: The keys of the cluster secret, in the order of this node's file.
                     items:
                       type: object
                       additionalProperties: true
@@ -6754,7 +6754,7 @@ components:
         heldBy:
           readOnly: true
           type: string
-          description: The subscription that holds the most of `heldBytes`. Absent if none.
+          description: The subscription that retains the most of `heldBytes`. Absent if none.
         uncompacted:
           readOnly: true
           type: integer
@@ -6779,7 +6779,7 @@ components:
           readOnly: true
           type: integer
           format: int64
-          description: Dead letters, due messages and wills that wait until the queue has room. Absent if none.
+          description: Dead letters, due messages and wills that wait until the queue has capacity. Absent if none.
         scheduled:
           readOnly: true
           type: integer
@@ -7280,7 +7280,7 @@ components:
           description: The tenant's name.
           type: string
         tenantId:
-          description: Tells apart tenants that had the same name.
+          description: Distinguishes tenants that had the same name.
           type: integer
           format: int64
         queue:
@@ -8424,7 +8424,7 @@ components:
           description: Whether this node supports the parameter `safe`.
           const: true
         safeSettings:
-          description: Whether all nodes support `safeSettings` and `assume`, which holds from format version 6 on.
+          description: Whether all nodes support `safeSettings` and `assume`, which is true from format version 6 on.
           type: boolean
         name:
           description: The operator's name, as in the audit log.
@@ -8847,8 +8847,8 @@ components:
       properties:
         filter:
           description: >-
-            The message keys that the offer covers, as in the filter of a subscription. A new offer covers all keys, as
-            `#` does. A change applies from the link's stored position on.
+            The message keys that the offer covers, as in the filter of a subscription. A new offer covers all message
+            keys, as `#` does. A change applies from the link's stored position on.
           type: string
           minLength: 1
           maxLength: 255

@@ -136,7 +136,7 @@ public final class ClusterEntry {
                 "joining the cluster on %s (cluster.host) with cluster.gridPort %d"
                         .formatted(config.cluster().host(), config.cluster().gridPort()),
                 Grid.directory(vertx).joined());
-        parts.add("grid watch", new GridWatch(vertx, meters, nodes::heard, () -> GridBuckets.members(grid)));
+        parts.add("Hazelcast watch", new GridWatch(vertx, meters, nodes::heard, () -> GridBuckets.members(grid)));
     }
 
     private void follow(TenantManager tenants, ClusterOverview cluster) {

@@ -50,7 +50,8 @@ public final class LeaderBalance implements AutoCloseable {
                             .join();
                     return true;
                 })
-                .onFailure(failure -> LOG.info("{} stays where it is: {}", next.name(), failure.getMessage()));
+                .onFailure(failure ->
+                        LOG.info("the leadership of {} was not transferred: {}", next.name(), failure.getMessage()));
     }
 
     @Override

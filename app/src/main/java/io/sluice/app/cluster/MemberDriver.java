@@ -69,7 +69,7 @@ public final class MemberDriver implements AutoCloseable {
                         return true;
                     })
                     .onComplete(done -> stepping = false)
-                    .onFailure(bug -> LOG.error("a step towards {} failed, and will be tried again", map, bug));
+                    .onFailure(bug -> LOG.error("a step towards {} failed, and will be retried", map, bug));
         }
     }
 
@@ -96,7 +96,7 @@ public final class MemberDriver implements AutoCloseable {
                 .onComplete(done -> following = false)
                 .compose(done -> groups.placementChanged())
                 .onFailure(failure -> {
-                    LOG.error("the shards of this node are not as placed yet, and will be tried again", failure);
+                    LOG.error("opening or dropping this node's replicas failed, and will be retried", failure);
                     followed = ClusterMap.EMPTY;
                 });
     }
@@ -122,7 +122,10 @@ public final class MemberDriver implements AutoCloseable {
             if (step.kind() == MemberRule.Kind.SETTLED) {
                 membership.expect(NOBODY);
                 tenants.settle(log, map)
-                        .onFailure(later -> LOG.info("{} is settled, to be said again: {}", log, later.getMessage()));
+                        .onFailure(later -> LOG.info(
+                                "the report that {} has its planned members failed, and will be retried: {}",
+                                log,
+                                later.getMessage()));
             } else if (step.kind() != MemberRule.Kind.WAIT) {
                 // A promotion is refused every second until the learner has caught up, and the log reports on that
                 // itself.

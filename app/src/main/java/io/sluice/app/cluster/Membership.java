@@ -42,15 +42,15 @@ public record Membership(String self, List<String> nodes) {
     /** Refuses the folder of a lone node in a cluster, and the reverse. @param voters as its control log names them */
     public void requireFits(List<String> voters) throws StartRefused {
         if (!isAlone() && voters.size() == 1) {
-            throw new StartRefused("the data folder is that of a node alone, and cluster.nodes names " + nodes
+            throw new StartRefused("the data directory belongs to a single node, but cluster.nodes names " + nodes
                     + ": to grow it, start it as before, run `./sluice backup DIR`, and then"
                     + " `./sluice restore DIR NEW --secret FILE --nodes " + String.join(",", nodes)
                     + "` (docs/operations/data.md)");
         }
         if (isAlone() && voters.size() > 1) {
-            throw new StartRefused("the data folder belongs to the cluster of " + voters + ": name its nodes in"
-                    + " cluster.nodes, or run `./sluice recover` if the others are lost for good"
-                    + " (docs/operations/data.md)");
+            throw new StartRefused("the data directory belongs to the cluster of " + voters
+                    + ": name its nodes in cluster.nodes, or run `./sluice recover` if the others are"
+                    + " permanently lost (docs/operations/data.md)");
         }
     }
 
@@ -75,15 +75,17 @@ public record Membership(String self, List<String> nodes) {
         ClusterMap map = tenants.clusterMap();
         if (map.replicas().size() != shards) {
             LOG.warn(
-                    "log.shards is {}, but the cluster has {}: that counts; see `sluice node add-shard`",
+                    "log.shards is {}, but the cluster has {}: the cluster's number applies; see `sluice"
+                            + " node add-shard`",
                     shards,
                     map.replicas().size());
         }
         int held = map.replicas().stream().mapToInt(List::size).max().orElse(replicas);
         if (!isAlone() && held != replicas) {
             LOG.warn(
-                    "log.replicas is {}, but the cluster's shards have {} replicas: the setting counts only when a"
-                            + " cluster is formed. To change the number, restore a backup into a new cluster",
+                    "log.replicas is {}, but the cluster's shards have {} replicas: the setting applies"
+                            + " only when a cluster is formed. To change the number, restore a backup into a new"
+                            + " cluster",
                     replicas,
                     held);
         }

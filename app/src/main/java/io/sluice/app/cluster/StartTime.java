@@ -33,7 +33,7 @@ final class StartTime {
         boolean told = false;
         while (!clock.begin(others, System.nanoTime() - beganNs > PATIENCE_NS)) {
             if (!told && System.nanoTime() - beganNs > 2 * PATIENCE_NS) {
-                LOG.warn("waiting for a majority of {} to tell what time it is", voters);
+                LOG.warn("waiting for a majority of {} to report their clocks", voters);
                 told = true;
                 muteControl.accept(true);
             }

@@ -38,12 +38,13 @@ public final class ClusterSecret {
             StoredSecret.provide(file, "slc_");
         }
         if (!Files.exists(file)) {
-            throw new StartRefused("the nodes of a cluster share a secret, and this one has none in "
-                    + file.toAbsolutePath() + ": make it once with `./sluice ca init`, and bring " + FILE
+            throw new StartRefused("the nodes of a cluster share a secret, but this node has none in "
+                    + file.toAbsolutePath() + ": create the cluster secret once with `./sluice ca init`, and copy "
+                    + FILE
                     + " to every node (cluster.secretKey names it)");
         }
         if (!isClosed(file, data)) {
-            throw new StartRefused("the cluster's secret in " + file.toAbsolutePath()
+            throw new StartRefused("the cluster secret in " + file.toAbsolutePath()
                     + " is open to other users of this machine: chmod 600 it, or mount it with mode 0440"
                     + " (defaultMode in Kubernetes, mode in Docker)");
         }
@@ -51,7 +52,7 @@ public final class ClusterSecret {
             return ClusterKeys.parse(TextFiles.read(file));
         } catch (IllegalArgumentException e) {
             throw new StartRefused(
-                    "the cluster's secret in " + file.toAbsolutePath() + " can't be used: " + e.getMessage());
+                    "the cluster secret in " + file.toAbsolutePath() + " can't be used: " + e.getMessage());
         }
     }
 

@@ -80,8 +80,8 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
             FileLock lock = tryLock(lockFile);
             if (lock == null) {
                 lockFile.close();
-                throw new StartRefused("another node runs on the data folder " + path.toAbsolutePath()
-                        + "; stop it, or give this one a folder of its own (--data)");
+                throw new StartRefused("another node runs on the data directory " + path.toAbsolutePath()
+                        + "; stop that node, or give this node its own directory (--data)");
             }
             try {
                 LogNodes.makeRoomToStart(path);
@@ -92,7 +92,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
                 throw e;
             }
         } catch (IOException e) {
-            throw new StartRefused("the data folder " + path.toAbsolutePath() + " can't be used: " + reason(e));
+            throw new StartRefused("the data directory " + path.toAbsolutePath() + " can't be used: " + reason(e));
         }
     }
 
@@ -107,7 +107,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     /** Only reads. @throws StartRefused unless it is a usable data folder on which no node runs */
     public static String clusterOfStopped(Path path) throws IOException, StartRefused {
         if (!Files.exists(path.resolve(IDENTITY))) {
-            throw new StartRefused(path + " has no " + IDENTITY + ": name the data folder of a node");
+            throw new StartRefused(path + " has no " + IDENTITY + ": name the data directory of a node");
         }
         if (isInUse(path)) {
             throw new StartRefused("a node runs on " + path + ": stop it first");
@@ -122,15 +122,16 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     private static void refuseUnfinished(Path path) throws StartRefused {
         if (Files.exists(path.resolve(UNFINISHED))
                 || Files.exists(path.toAbsolutePath().normalize().resolveSibling(UNFINISHED))) {
-            throw new StartRefused("the data folder " + path.toAbsolutePath() + " is of a restore or a"
-                    + " migration that is not finished: wait for it, or delete its new folder and run it again");
+            throw new StartRefused("the data directory " + path.toAbsolutePath()
+                    + " belongs to an unfinished restore or migration: wait for that command, or delete its"
+                    + " new directory and run it again");
         }
     }
 
     private static void refuseDiverged(Path mark) throws IOException, StartRefused {
         if (Files.exists(mark)) {
             throw new StartRefused("this node was stopped at " + Files.readString(mark)
-                    + ". Start it on an empty folder with --replace, or delete " + mark + " if its state is right");
+                    + ". Start it on an empty directory with --replace, or delete " + mark + " if its state is right");
         }
     }
 
@@ -144,7 +145,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
             return "this user may not write there";
         }
         if (String.valueOf(failure.getMessage()).contains("No space left")) {
-            return "its disk is full; free some space outside the folder, or enlarge the disk";
+            return "its disk is full; free some space outside the directory, or enlarge the disk";
         }
         return failure instanceof FileAlreadyExistsException ? "it is a file" : failure.toString();
     }
@@ -159,7 +160,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
                 FileLock lock = tryLock(lockFile)) {
             return lock == null;
         } catch (IOException e) {
-            throw new StartRefused("can't tell whether a node runs on " + path + ": " + e);
+            throw new StartRefused("cannot determine whether a node runs on " + path + ": " + e);
         }
     }
 
@@ -177,8 +178,8 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
         int format = heldVersion == 0 ? FormatVersion.NEWEST : Math.min(heldVersion, FormatVersion.NEWEST);
         if (Files.exists(path.resolve(IDENTITY))) {
             format = Math.max(format, readableFormat(path, found));
-            require(path, "node", nodeId, found, "set node.id to it, or give this node a folder of its own");
-            require(path, "cluster", cluster, found, "set cluster.name to it, or use another folder");
+            require(path, "node", nodeId, found, "set node.id to it, or give this node its own directory");
+            require(path, "cluster", cluster, found, "set cluster.name to it, or use another directory");
         }
         String before = found.getProperty("boot");
         Identity identity =
@@ -205,7 +206,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
     }
 
     private static int readableFormat(Path path, Properties identity) throws IOException, StartRefused {
-        String folder = "the data folder " + path.toAbsolutePath();
+        String folder = "the data directory " + path.toAbsolutePath();
         String found = identity.getProperty("format", "");
         if (!found.matches("[1-9][0-9]{0,8}")) {
             throw new StartRefused(folder + " names no format in " + IDENTITY + ": restore that file from a backup");
@@ -217,8 +218,8 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
         }
         // Format 0 called itself 1 too.
         if (format == 1 && KnownShards.hasUncounted(path)) {
-            throw new StartRefused(folder + " has format 0: turn it into one of this release with `./sluice migrate "
-                    + path + " NEW --release DIR` (docs/operations/format-0.md)");
+            throw new StartRefused(folder + " has format 0: convert it for this release with `./sluice migrate " + path
+                    + " NEW --release DIR` (docs/operations/format-0.md)");
         }
         return format;
     }
@@ -231,7 +232,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
             throws StartRefused {
         String found = identity.getProperty(key, "");
         if (!found.equals(wanted)) {
-            throw new StartRefused("the data folder " + path.toAbsolutePath() + " belongs to " + key + " \"" + found
+            throw new StartRefused("the data directory " + path.toAbsolutePath() + " belongs to " + key + " \"" + found
                     + "\", not \"" + wanted + "\": " + remedy);
         }
     }

@@ -31,7 +31,7 @@ public final class PrivateFolder {
         String mode = PosixFilePermissions.toString(view.readAttributes().permissions());
         if (!isForNode(path)) {
             // It could be /tmp or a home folder.
-            throw refused(path, mode, "it holds files of others, so its mode was left alone: chmod 700 it");
+            throw refused(path, mode, "it contains other files, so its mode was not changed: chmod 700 it");
         }
         try {
             view.setPermissions(OWNER_ONLY);
@@ -51,8 +51,8 @@ public final class PrivateFolder {
     }
 
     private static StartRefused refused(Path path, String mode, String cause) {
-        return new StartRefused("the data folder " + path.toAbsolutePath() + " has mode " + mode
-                + ", so other users could read messages and keys; " + cause
-                + ", or give the node a folder of its own (--data)");
+        return new StartRefused("the data directory " + path.toAbsolutePath() + " has mode " + mode
+                + ", so other users could read messages and secrets; " + cause
+                + ", or give the node its own directory (--data)");
     }
 }

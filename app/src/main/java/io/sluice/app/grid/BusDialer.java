@@ -70,7 +70,7 @@ final class BusDialer implements VertxBus.Dialer {
                 timer = vertx.setTimer(Grid.PONG_MS, none -> fail("does not respond"));
                 socket.handler(this::received).write(BusGreeting.request(self.to(node), node));
             } else {
-                refuse("its certificate is of node " + certified + ", but node " + node + " was called");
+                refuse("its certificate belongs to node " + certified + ", but node " + node + " was called");
             }
             return checked.future();
         }

@@ -80,7 +80,7 @@ public final class BusDirectory implements ClusterManager {
     }
 
     private HazelcastClusterManager manager() {
-        return Objects.requireNonNull(joined.future().result(), "this node has not joined the grid");
+        return Objects.requireNonNull(joined.future().result(), "this node has not joined Hazelcast");
     }
 
     /** Completes when this node is a member of the grid. Other nodes can be reached before that. */

@@ -27,10 +27,10 @@ public final class GridWatch implements AutoCloseable {
     /** Both counts include this node. */
     public GridWatch(Vertx vertx, Meters meters, IntSupplier heardOnBus, IntSupplier members) {
         this.missingNow = () -> heardOnBus.getAsInt() - members.getAsInt();
-        meters.gauge("sluice_grid_members", "Nodes in this node's grid", members::getAsInt);
+        meters.gauge("sluice_grid_members", "Nodes in this node's Hazelcast cluster", members::getAsInt);
         meters.gauge(
                 "sluice_grid_missing_nodes",
-                "Nodes that answer on the event bus but have been outside this node's grid for 30 s",
+                "Nodes that respond on the event bus but have been outside this node's Hazelcast cluster for 30 s",
                 () -> missing);
         long timer = vertx.setPeriodic(EVERY_MS, tick -> check());
         this.stop = () -> vertx.cancelTimer(timer);
@@ -41,11 +41,12 @@ public final class GridWatch implements AutoCloseable {
         checksApart = now > 0 ? checksApart + 1 : 0;
         if (checksApart % CHECKS_PER_WARNING == PATIENCE_CHECKS) {
             LOG.warn(
-                    "the grid lacks {} of the nodes that answer on the event bus, so tenants may get only a share of"
-                            + " their rates: check the grid ports in cluster.nodes, and firewalls between the nodes",
+                    "Hazelcast lacks {} of the nodes that respond on the event bus, so tenants may get"
+                            + " only a share of their rates: check the Hazelcast ports (gridPort) in cluster.nodes,"
+                            + " and firewalls between the nodes",
                     now);
         } else if (checksApart == 0 && missing > 0) {
-            LOG.info("the grid has all nodes that answer on the event bus again");
+            LOG.info("Hazelcast has all nodes that respond on the event bus again");
         }
         missing = checksApart >= PATIENCE_CHECKS ? now : 0;
     }

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what a {@link HealthVerdict} says. Whatever can block runs on a thread of its own. That includes log lines, which
- * may go to the disk that hangs. <em>Confined to:</em> the thread of {@link HealthWatch}.
+ * Carries out the actions of a {@link HealthVerdict}. Each action that can block runs on its own thread. That includes
+ * log lines, which may be written to the disk that hangs. <em>Confined to:</em> the thread of {@link HealthWatch}.
  */
 public final class HealthEffects implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthEffects.class);
@@ -120,8 +120,9 @@ public final class HealthEffects implements AutoCloseable {
         try {
             CompletableFuture.runAsync(
                             () -> LOG.error(
-                                    "this node ends now, since a stall ({}) has outlasted node.maxStallMs."
-                                            + " The others serve its clients. Check its disk, then start it again",
+                                    "this node exits now, because a stall ({}) has lasted longer than"
+                                            + " node.maxStallMs. The other nodes serve its clients. Check its disk,"
+                                            + " then start it again",
                                     stall.label()),
                             threads)
                     .completeOnTimeout(null, LAST_LINE_MS, TimeUnit.MILLISECONDS)

@@ -60,7 +60,7 @@ final class ClusterRebuild implements Closeable {
         if (options.has("--new-secret")) {
             StoredSecret.provide(copy, "slc_");
         } else if (file == null || !Files.exists(file)) {
-            throw new IOException((file == null ? "a backup does not hold the cluster's secret" : file + " is missing")
+            throw new IOException((file == null ? "a backup does not contain the cluster secret" : file + " is missing")
                     + ": name the former cluster.secret with --secret, or give --new-secret if it is lost");
         } else {
             DurableFile.write(copy, TextFiles.read(file));
@@ -68,7 +68,7 @@ final class ClusterRebuild implements Closeable {
         try {
             return ClusterKeys.parse(Files.readString(copy));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " is no secret of a cluster: " + e.getMessage(), e);
+            throw new IOException(file + " is not a cluster secret: " + e.getMessage(), e);
         }
     }
 
@@ -109,7 +109,7 @@ final class ClusterRebuild implements Closeable {
     /** For logs that end at different moments: makes them fit together, and returns what may be lost. */
     List<String> align() throws IOException {
         List<String> losses = new ArrayList<>();
-        losses.add("control: changes of tenants, keys and queues after " + Instant.ofEpochMilli(control.timeMs()));
+        losses.add("control: changes of tenants, API keys and queues after " + Instant.ofEpochMilli(control.timeMs()));
         for (int shard = 0; shard < control.cluster().replicas().size(); shard++) {
             long timeMs = shards.timeMs(shard);
             losses.add(ClusterMap.log(shard)
@@ -219,7 +219,7 @@ final class ClusterRebuild implements Closeable {
         text.append(
                 nodes.size() == 1
                         ? "Start the node without cluster.nodes:\n"
-                        : "Bring each folder to its node, and start all with exactly these ids in cluster.nodes:\n");
+                        : "Copy each directory to its node, and start all with exactly these ids in cluster.nodes:\n");
         nodes.forEach(node -> text.append(
                 "  ./sluice up --data %s --node-id %s --cluster-name %s%n".formatted(folder(node), node, cluster)));
         int version = Math.max(1, control.cluster().version());
@@ -227,8 +227,8 @@ final class ClusterRebuild implements Closeable {
             text.append("The start raises the format to %d, unless each node has --cluster-hold-format-version %d.%n"
                     .formatted(FormatVersion.NEWEST, version));
         }
-        return text + "Each folder has admin.token and cluster.secret; delete them if your settings name others.\n"
-                + "Never start a former node beside the new ones.";
+        return text + "Each directory has admin.token and cluster.secret; delete them if your settings name"
+                + " others.\nNever start a former node beside the new ones.";
     }
 
     @Override

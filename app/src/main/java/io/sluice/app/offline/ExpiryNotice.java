@@ -19,7 +19,9 @@ record ExpiryNotice(List<ExpiryPage.Row> queues, List<String> deletions, boolean
         String expiring =
                 messages(ExpiryPage.Row::expiring, "have expired, and leave their queues when the nodes start");
         String text = expiring
-                + messages(row -> row.overdue() - row.expiring(), "have expired by their original times, and are kept")
+                + messages(
+                        row -> row.overdue() - row.expiring(),
+                        "have expired by their original times, and stay in their queues")
                 + section(
                         "The grace period of these deletions has expired. "
                                 + (held ? "They get the time that they had left" : "The nodes purge them at once"),
@@ -30,7 +32,7 @@ record ExpiryNotice(List<ExpiryPage.Row> queues, List<String> deletions, boolean
                     + " queues. End that with: ./sluice expiry release --all\n";
         }
         boolean loses = !held && !(expiring.isEmpty() && deletions.isEmpty());
-        return loses ? text + "To keep them, run this command with --hold-expiry and an empty folder.\n" : text;
+        return loses ? text + "To keep them, run this command with --hold-expiry and an empty directory.\n" : text;
     }
 
     private String messages(ToLongFunction<ExpiryPage.Row> count, String fate) {

@@ -105,8 +105,9 @@ public record MigrateCommand(List<Path> from, Path to, Path release) {
             return "Start the node with its former settings: ./sluice up --data " + to;
         }
         String nodes = String.join(", ", shape.nodes());
-        return to + " has a data folder for each node: " + nodes + ". Each holds the cluster's new secret.\n"
-                + "Bring each folder to its node, and start all with their former settings: ./sluice up --data FOLDER\n"
-                + "cluster.nodes must name exactly these nodes: " + nodes + ".";
+        return to + " has a data directory for each node: " + nodes
+                + ". Each contains the new cluster secret.\nCopy each directory to its node, and start all"
+                + " with their former settings: ./sluice up --data DIR\ncluster.nodes must name exactly"
+                + " these nodes: " + nodes + ".";
     }
 }

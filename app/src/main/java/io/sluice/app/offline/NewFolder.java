@@ -30,7 +30,7 @@ record NewFolder(Path path, List<Path> sources) {
         check();
         PrivateFolder.make(path);
         Path scratch = Files.createDirectory(path.resolve(DataFolder.UNFINISHED));
-        DurableFile.write(scratch.resolve("README"), "A command writes to the folder above, or was stopped.\n");
+        DurableFile.write(scratch.resolve("README"), "A command writes to the directory above, or was stopped.\n");
         String result;
         try {
             result = filler.fill(scratch);
@@ -57,15 +57,17 @@ record NewFolder(Path path, List<Path> sources) {
         }
         for (Path old : sources) {
             if (existing.toRealPath().startsWith(old.toRealPath())) {
-                throw new IOException(path + " is inside " + old + ", which must not change: name a folder beside it");
+                throw new IOException(
+                        path + " is inside " + old + ", which must not change: name a directory beside it");
             }
         }
         if (Files.exists(path.resolve(DataFolder.UNFINISHED))) {
-            throw new IOException(path + " holds a restore or a migration that runs or was interrupted: if none runs,"
-                    + " delete the folder and run the command again");
+            throw new IOException(
+                    path + " contains a restore or a migration that is running or was interrupted: if none is"
+                            + " running, delete the directory and run the command again");
         }
         if (Files.isRegularFile(path) || !contents().isEmpty()) {
-            throw new IOException(path + " is not empty: name a new or an empty folder");
+            throw new IOException(path + " is not empty: name a new or an empty directory");
         }
     }
 

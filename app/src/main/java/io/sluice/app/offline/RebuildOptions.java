@@ -30,14 +30,16 @@ public record RebuildOptions(List<String> sources, Path to, Map<String, String> 
                 require(pair.length == 2 || next.hasNext(), arg + " needs a value");
                 options.put(pair[0], pair.length == 2 ? pair[1] : next.next());
             } else {
-                require(!arg.startsWith("-") && !arg.isEmpty(), "'" + arg + "' is no folder and no option");
+                require(!arg.startsWith("-") && !arg.isEmpty(), "'" + arg + "' is neither a directory nor an option");
                 require(
                         !BackupStore.isUrl(arg) || (restore && folders.isEmpty()),
-                        "only the backups of restore can be a URL: name a folder");
+                        "only the backups of restore can be a URL: name a directory");
                 folders.add(arg);
             }
         }
-        require(restore ? folders.size() == 2 : folders.size() >= 2, "name the folder to read, then a new folder");
+        require(
+                restore ? folders.size() == 2 : folders.size() >= 2,
+                "name the directory to read, then a new directory");
         Path to = Path.of(folders.remove(folders.size() - 1));
         RebuildOptions parsed = new RebuildOptions(folders, to, options);
         parsed.check();
@@ -46,7 +48,7 @@ public record RebuildOptions(List<String> sources, Path to, Map<String, String> 
 
     private void check() {
         List<String> nodes = nodes(List.of("n1"));
-        nodes.forEach(node -> require(node.matches(NAME), "--nodes: '" + node + "' is no node id, such as n1"));
+        nodes.forEach(node -> require(node.matches(NAME), "--nodes: '" + node + "' is not a node id, such as n1"));
         require(Set.copyOf(nodes).size() == nodes.size(), "--nodes names a node twice");
         require(nodes.size() != 2, "--nodes: two nodes are less available than one: name one, or three or more");
         require(options.getOrDefault("--replicas", "3").matches("[1-7]"), "--replicas must be 1 to 7");

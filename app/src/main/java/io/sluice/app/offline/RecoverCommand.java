@@ -40,12 +40,13 @@ public record RecoverCommand(RebuildOptions options) {
                 if (!report.isSound()) {
                     throw new StartRefused(folder.resolve(report.name()) + " is damaged: "
                             + report.damage().get(0)
-                            + "; restore a backup, or move that folder away to recover without it");
+                            + "; restore a backup, or move that directory away to recover without it");
                 }
             }
         }
         if (clusters.size() > 1) {
-            throw new StartRefused("the folders belong to different clusters " + clusters + ": name those of one");
+            throw new StartRefused("the directories belong to different clusters " + clusters
+                    + ": name the directories of one cluster");
         }
         return clusters.first();
     }
@@ -55,12 +56,13 @@ public record RecoverCommand(RebuildOptions options) {
         Path first = options.from().get(0);
         try (ClusterRebuild rebuild = new ClusterRebuild(options, first.resolve(ClusterSecret.FILE), err)) {
             rebuild.load(name -> newest(name, scratch), "from survivors");
-            out.println("The lost nodes may have confirmed more than the survivors know. This may be lost:");
+            out.println("The lost nodes may have confirmed more than the survivors have stored. This may be lost:");
             rebuild.align().forEach(loss -> out.println("  " + loss));
             rebuild.branchOff();
             out.print(rebuild.settleExpiry());
             if (!options.has("--accept-loss")) {
-                throw new StartRefused("nothing was changed: if the other nodes are lost for good, add --accept-loss");
+                throw new StartRefused(
+                        "nothing was changed: if the other nodes are permanently lost, add --accept-loss");
             }
             Path token = first.resolve(ClusterRebuild.TOKEN);
             if (Files.exists(token)) {

@@ -16,10 +16,10 @@ public final class VerifyCommand {
     /** Whether every log is sound; changes nothing. */
     public static boolean run(Path folder, PrintStream out) throws StartRefused {
         if (!Files.isDirectory(folder)) {
-            throw new StartRefused("there is no folder " + folder);
+            throw new StartRefused("there is no directory " + folder);
         }
         if (DataFolder.isInUse(folder)) {
-            throw new StartRefused("a node runs on " + folder + ": stop it first, or check a copy of the folder");
+            throw new StartRefused("a node runs on " + folder + ": stop it first, or check a copy of the directory");
         }
         boolean sound = true;
         try {

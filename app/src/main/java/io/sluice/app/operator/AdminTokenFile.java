@@ -61,7 +61,7 @@ final class AdminTokenFile {
     private static String text(Path file) throws IOException {
         // Opening a named pipe would block.
         if (!Files.isRegularFile(file)) {
-            throw new IOException(file + " is missing, or is no file: create it, and let the node's user read it");
+            throw new IOException(file + " is missing, or is not a file: create it, and let the node's user read it");
         }
         try {
             return TextFiles.read(file);
@@ -79,8 +79,8 @@ final class AdminTokenFile {
             return "has a token in use and further text: write each token on a line of its own. If the"
                     + " token in use is the faulty one, replace it by an unrelated token first";
         } else if (line.length() < MIN_LENGTH || line.length() > MAX_LENGTH) {
-            return "is no token of " + MIN_LENGTH + " to " + MAX_LENGTH
-                    + " characters: make one with `openssl rand -hex 32`";
+            return "is not a token of " + MIN_LENGTH + " to " + MAX_LENGTH
+                    + " characters: create one with `openssl rand -hex 32`";
         }
         return null;
     }

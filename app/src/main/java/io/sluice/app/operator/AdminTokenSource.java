@@ -68,7 +68,7 @@ public final class AdminTokenSource implements AutoCloseable {
         } catch (IOException e) {
             throw new StartRefused("admin.tokenFile: " + e.getMessage());
         }
-        LOG.info("the admin tokens are those in {}; no other token counts", file);
+        LOG.info("the admin tokens are those in {}; no other token is accepted", file);
         var unused = source.timer.scheduleWithFixedDelay(() -> source.load(false), EVERY_S, EVERY_S, TimeUnit.SECONDS);
         return source;
     }

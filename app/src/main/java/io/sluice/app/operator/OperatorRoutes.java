@@ -143,8 +143,8 @@ public final class OperatorRoutes {
                         request,
                         404,
                         "Not found",
-                        "this port takes no roles: open the console at admin.tlsPort or admin.port of admin.host,"
-                                + " or have admin.signOnAtGateway set");
+                        "this port does not accept operators' roles: open the console at admin.tlsPort or"
+                                + " admin.port of admin.host, or have admin.signOnAtGateway set");
             }
         };
     }
@@ -192,8 +192,8 @@ public final class OperatorRoutes {
                     request,
                     401,
                     "Unauthenticated",
-                    "/metrics needs Authorization: Bearer <admin token>;"
-                            + " a tenant's key reads /v1/tenants/TENANT/metrics");
+                    "/metrics needs Authorization: Bearer <admin token>; a tenant's API key reads"
+                            + " /v1/tenants/TENANT/metrics");
             return;
         }
         // A scrape reads thousands of series: not on a loop that serves messages.

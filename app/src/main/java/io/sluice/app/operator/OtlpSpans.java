@@ -108,7 +108,7 @@ public final class OtlpSpans implements SpanSink, AutoCloseable {
             CompletableResultCode result = exporter.export(spans);
             return result.whenComplete(() -> {
                 if (result.isSuccess() && failing.getAndSet(false)) {
-                    LOG.info("the collector at {} takes spans again", url);
+                    LOG.info("the collector at {} accepts spans again", url);
                 } else if (!result.isSuccess() && !failing.getAndSet(true)) {
                     LOG.warn(
                             "spans are dropped: the collector at {} {}."
@@ -122,7 +122,7 @@ public final class OtlpSpans implements SpanSink, AutoCloseable {
         private static String reason(@Nullable Throwable failure) {
             return failure == null || failure.getCause() == null
                     ? "refuses them"
-                    : "does not answer (" + failure.getCause() + ")";
+                    : "does not respond (" + failure.getCause() + ")";
         }
 
         @Override

@@ -42,7 +42,7 @@ public final class ClosingStack {
                 part.closeable().close();
             } catch (Exception e) {
                 clean = false;
-                LOG.error("{} did not close in order", part.name(), e);
+                LOG.error("{} did not close cleanly", part.name(), e);
             }
         }
         return clean;

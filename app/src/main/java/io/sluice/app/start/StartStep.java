@@ -103,7 +103,7 @@ public final class StartStep {
             return cause.toString();
         }
         return message.endsWith("Address already in use")
-                ? message + "; end the process that has the port, or choose another one (0 for any free one)"
+                ? message + "; stop the process that uses the port, or choose another port (0 for any free port)"
                 : message;
     }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterCertificate {
     private static final Pattern PKCS8 =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final String RENEW = ": make a new one with `./sluice ca issue --renew`";
+    private static final String RENEW = ": create a new certificate with `./sluice ca issue --renew`";
 
     private final ClusterTlsSettings settings;
     private final List<String> problems = new ArrayList<>();
@@ -63,7 +63,8 @@ final class ClusterCertificate {
             check.checkNode(chain.get(0), nodeId);
             key = check.checkKey(chain.get(0).getPublicKey());
         }
-        trusted.forEach(ca -> check.checkDates("cluster.tls.ca", ca, now, ": make a new CA and certificates of it"));
+        trusted.forEach(ca ->
+                check.checkDates("cluster.tls.ca", ca, now, ": create a new CA, and issue new certificates with it"));
         if (check.problems.isEmpty()) {
             check.checkIssuer(chain, trusted, now);
         }
@@ -82,7 +83,7 @@ final class ClusterCertificate {
                             .map(X509Certificate.class::cast)
                             .toList();
             if (found.isEmpty()) {
-                problems.add(setting + " " + file + " holds no certificate");
+                problems.add(setting + " " + file + " contains no certificate");
             }
             return found;
         } catch (UncheckedIOException e) {
@@ -111,8 +112,8 @@ final class ClusterCertificate {
     private void checkNode(X509Certificate certificate, String nodeId) {
         String named = NodeCertificate.nodeId(certificate);
         if (!named.equals(nodeId)) {
-            problems.add("cluster.tls.cert is of " + (named.isEmpty() ? "no node" : "node " + named)
-                    + ", but node.id is " + nodeId + ": make one with `./sluice ca issue " + nodeId
+            problems.add("cluster.tls.cert names " + (named.isEmpty() ? "no node" : "node " + named)
+                    + ", but node.id is " + nodeId + ": create a certificate with `./sluice ca issue " + nodeId
                     + "`, or have your own CA add the URI urn:sluice:node:" + nodeId
                     + " as a subject alternative name");
         }
@@ -123,7 +124,7 @@ final class ClusterCertificate {
             Matcher pem = PKCS8.matcher(new String(TextFiles.pem(settings.key()), StandardCharsets.US_ASCII));
             if (!pem.find()) {
                 problems.add(
-                        "cluster.tls.key holds no PKCS#8 private key (openssl pkcs8 -topk8 -nodes converts others)");
+                        "cluster.tls.key contains no PKCS#8 private key (openssl pkcs8 -topk8 -nodes converts others)");
                 return null;
             }
             byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
@@ -171,9 +172,9 @@ final class ClusterCertificate {
             CertPathValidator.getInstance("PKIX")
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
         } catch (GeneralSecurityException e) {
-            problems.add("cluster.tls.cert is not of the CA in cluster.tls.ca (" + e.getMessage()
-                    + "): all nodes need certificates of one CA. If an intermediate CA has issued"
-                    + " it, append that CA to cluster.tls.cert");
+            problems.add("cluster.tls.cert was not issued by the CA in cluster.tls.ca (" + e.getMessage()
+                    + "): all nodes need certificates from the same CA. If an intermediate CA has issued it, append"
+                    + " that CA to cluster.tls.cert");
         }
     }
 }

@@ -131,7 +131,7 @@ public final class ClusterTlsWatch implements AutoCloseable {
         if (now.plainGrid() && !before.plainGrid()) {
             warnOfPlainGrid();
         } else if (before.plainGrid() && !now.plainGrid()) {
-            LOG.info("the grid switches to TLS: in a few seconds, its port requires a node's certificate");
+            LOG.info("Hazelcast switches to TLS: in a few seconds, its port requires a node's certificate");
         }
         String own = tls.credentials().fingerprint();
         if (now.revoked().contains(own) && !before.revoked().contains(own)) {
@@ -142,8 +142,8 @@ public final class ClusterTlsWatch implements AutoCloseable {
 
     private static void warnOfPlainGrid() {
         LOG.warn(
-                "cluster.gridPort accepts connections without TLS until format version {} is in force: keep its"
-                        + " firewall until `./sluice node status` shows gridTls for every node",
+                "cluster.gridPort accepts connections without TLS until format version {} is in effect:"
+                        + " keep its firewall until `./sluice node status` shows gridTls for every node",
                 FormatFeature.GRID_TLS.since());
     }
 
@@ -186,7 +186,9 @@ public final class ClusterTlsWatch implements AutoCloseable {
     private void warnIfExpiring() {
         Instant expiry = tls.credentials().expiry();
         if (Instant.now().plus(SOON).isAfter(expiry)) {
-            LOG.warn("cluster.tls.cert expires on {}: make a new one with `./sluice ca issue --renew`", expiry);
+            LOG.warn(
+                    "cluster.tls.cert expires on {}: create a new certificate with `./sluice ca issue --renew`",
+                    expiry);
         }
     }
 

@@ -86,7 +86,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
     private static void requireNode(X509Certificate certificate) throws CertificateException {
         if (NodeCertificate.nodeId(certificate).isEmpty()) {
-            throw new CertificateException("its certificate names no node (./sluice ca issue makes one that does)");
+            throw new CertificateException("its certificate names no node (./sluice ca issue creates one that does)");
         }
     }
 

@@ -12,7 +12,7 @@ public final class PeerRefusals {
     /** @param port {@code bus} or {@code grid} */
     public PeerRefusals(Meters meters, String port) {
         this.count = meters.counter(
-                "sluice.cluster.refused", "Connections that the event bus or the grid refused", "port", port);
+                "sluice.cluster.refused", "Connections that the event bus or Hazelcast refused", "port", port);
         this.log = new RefusalLog(LoggerFactory.getLogger(PeerRefusals.class), port);
     }
 

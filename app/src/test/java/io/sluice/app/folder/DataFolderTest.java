@@ -54,7 +54,7 @@ class DataFolderTest {
         try (DataFolder first = DataFolder.open(dir, "n1", "sluice", 0)) {
             assertThatThrownBy(() -> DataFolder.open(dir, "n1", "sluice", 0))
                     .isInstanceOf(StartRefused.class)
-                    .hasMessageContaining("another node runs on the data folder")
+                    .hasMessageContaining("another node runs on the data directory")
                     .hasMessageContaining(dir.toString());
             assertThat(first.boot()).isPositive();
         }

@@ -300,7 +300,7 @@ final class GridTlsIT {
         Files.writeString(folder.resolve("ours/n1.key"), "half a file");
         members.get(0).watch.reload();
         assertThat(members.get(0).watch.status().fingerprint()).isEqualTo(kept);
-        assertThat(logged("holds no PKCS#8 private key")).isTrue();
+        assertThat(logged("contains no PKCS#8 private key")).isTrue();
 
         // Each member has closed the connections to one peer, and may still close those to the other.
         Sleep.ms(4_000, "the last reconnect has no signal");

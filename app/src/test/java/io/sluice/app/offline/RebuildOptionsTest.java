@@ -13,10 +13,10 @@ class RebuildOptionsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "a|then a new folder",
+                "a|then a new directory",
                 "a b --nodes n1,n2|two nodes",
                 "a b --nodes=n1,n1,n2|twice",
-                "a b --nodes ../x|no node id",
+                "a b --nodes ../x|not a node id",
                 "a b --replicas 0|1 to 7",
                 "a b --secret|needs a value",
                 "a b --secret c --new-secret|either",

@@ -132,8 +132,8 @@ class AdminTokenSourceTest {
             OLD\\n"NEW"                         | line 2 of FILE has a blank, a quote
             NEW<NBSP>                           | not printable ASCII
             OLDNEW                              | has a token in use and further text
-            tokens\\nNEW                        | line 1 of FILE is no token of 16 to 1024 characters
-            LONG                                | is no token of 16 to 1024 characters
+            tokens\\nNEW                        | line 1 of FILE is not a token of 16 to 1024 characters
+            LONG                                | is not a token of 16 to 1024 characters
             OLD\\nNEW\\nsla_third-0123456789abc | more than 2 tokens
             NEW\\0                              | save the file as UTF-8
             """)

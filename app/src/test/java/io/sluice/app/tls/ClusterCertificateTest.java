@@ -65,7 +65,7 @@ final class ClusterCertificateTest {
 
     @Test
     void refusesTheCertificateOfAnotherNode() throws Exception {
-        assertRefused(ours.issue("n2"), "n1", "is of node n2, but node.id is n1", "ca issue n1");
+        assertRefused(ours.issue("n2"), "n1", "names node n2, but node.id is n1", "ca issue n1");
     }
 
     @Test
@@ -85,7 +85,7 @@ final class ClusterCertificateTest {
         assertRefused(
                 new ClusterTlsSettings(own.cert(), own.key(), other.issue("n1").ca()),
                 "n1",
-                "not of the CA in cluster.tls.ca");
+                "was not issued by the CA in cluster.tls.ca");
     }
 
     @Test

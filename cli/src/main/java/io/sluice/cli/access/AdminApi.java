@@ -60,8 +60,9 @@ public final class AdminApi {
     public AdminApi(URI server, String authorization, @Nullable Path trust, Consumer<String> notes) {
         // Java's HTTP client would refuse it too, but with the secret in its message.
         if (!authorization.matches("[\\t\\x20-\\x7E\\x80-\\xFF]*")) {
-            throw new CliException("the token or key holds a line break or another character that cannot be sent;"
-                    + " give it alone, on one line");
+            throw new CliException(
+                    "the token or API key contains a line break or another character that cannot be sent;"
+                            + " give it alone, on one line");
         }
         this.notes = notes;
         this.server = server;
@@ -174,7 +175,8 @@ public final class AdminApi {
         StringBuilder path = new StringBuilder("/v1");
         for (String part : parts) {
             if (part.isBlank()) {
-                throw CliException.usage("a name is empty; if it comes from a variable, that is not set");
+                throw CliException.usage(
+                        "a name is empty; if it comes from a variable, check that the variable is set");
             }
             path.append('/').append(URLEncoder.encode(part, StandardCharsets.UTF_8));
         }
@@ -273,8 +275,8 @@ public final class AdminApi {
         if (onlyTenant != null
                 && path.matches("/v1/tenants/.+")
                 && !path.startsWith(path("tenants", onlyTenant) + "/")) {
-            throw new CliException("the key is that of tenant " + onlyTenant + ", and there is no admin token:"
-                    + " for another tenant, set its key or SLUICE_ADMIN_TOKEN");
+            throw new CliException("the API key belongs to tenant " + onlyTenant
+                    + ", and there is no admin token: for another tenant, set its API key or" + " SLUICE_ADMIN_TOKEN");
         }
         try {
             return sendPaced(request, handler);
@@ -309,13 +311,14 @@ public final class AdminApi {
     private String unreached(IOException failure) {
         String reason = String.valueOf(failure.getMessage());
         if (failure instanceof HttpTimeoutException) {
-            return server + " does not answer: is the address right, and does a firewall let it through?";
+            return server + " does not respond: is the address right, and does a firewall let it through?";
         } else if (failure instanceof ConnectException) {
             return "cannot connect to " + server + " (is a node running there? `./sluice up` starts one)";
         } else if (reason.contains("plaintext connection") || reason.contains("SSL message")) {
             return server + " does not use TLS: give the address as http://" + server.getAuthority() + OR_OTHER_PORT;
         } else if (hasCause(failure, CertPathBuilderException.class)) {
-            return server + " shows a certificate that is not trusted: --tls-trust names that of a private CA";
+            return server + " shows a certificate that is not trusted: --tls-trust names the certificate of a"
+                    + " private CA";
         } else if (failure instanceof SSLException) {
             String hint = hasCause(failure, CertificateException.class) ? "" : OR_OTHER_PORT;
             return "no TLS connection to " + server + ": " + reason + hint;
@@ -323,10 +326,10 @@ public final class AdminApi {
             return server + " does not speak HTTP: this may be the port for clients (7610 unless set otherwise);"
                     + " --server needs the HTTP port (7611)";
         } else if (reason.contains("received no bytes") || reason.contains("EOF")) {
-            return server + " closed the connection without an answer: if it uses TLS, give the address as https://"
+            return server + " closed the connection without a response: if it uses TLS, give the address as https://"
                     + server.getAuthority() + OR_OTHER_PORT;
         }
-        return "no answer from " + server + ": " + reason;
+        return "no response from " + server + ": " + reason;
     }
 
     private static boolean hasCause(@Nullable Throwable failure, Class<? extends Throwable> type) {
@@ -337,11 +340,11 @@ public final class AdminApi {
         response.headers()
                 .firstValue("Age")
                 .ifPresent(seconds -> notes.accept("this may be outdated: " + server
-                        + " has heard nothing from the other nodes for " + seconds + " s"));
+                        + " has had no contact with the other nodes for " + seconds + " s"));
         JsonNode body = parse(response.body());
         if (response.statusCode() < 400) {
             if (body.isMissingNode()) {
-                throw new CliException(server + " is no admin interface of a node: it does not answer in JSON");
+                throw new CliException(server + " is not the admin API of a node: it does not respond with JSON");
             }
             warnOf(body.path("nodesNotReached"));
             return body;

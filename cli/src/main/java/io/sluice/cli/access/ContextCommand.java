@@ -33,7 +33,7 @@ public final class ContextCommand extends CommandGroup {
                     + " the current context.")
     void put(@Mixin Output output, @Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         if (!name.matches(NAME)) {
-            throw CliException.usage("'" + name + "' is no name for a context: use letters, digits, . _ and -");
+            throw CliException.usage("'" + name + "' is not a valid context name: use letters, digits, . _ and -");
         }
         Contexts contexts = Contexts.load();
         Map<Setting, String> saved =

@@ -72,7 +72,7 @@ public final class StrictJson {
             if (node instanceof ObjectNode object) {
                 return object;
             }
-            throw new CliException(option + ": " + file + " should hold one JSON object");
+            throw new CliException(option + ": " + file + " should contain one JSON object");
         } catch (JsonProcessingException e) {
             String line = e.getLocation() == null ? "" : ":" + e.getLocation().getLineNr();
             throw new CliException(option + ": " + file + line + " cannot be read: " + problem(e));

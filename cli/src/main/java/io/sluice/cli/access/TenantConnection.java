@@ -65,7 +65,7 @@ public final class TenantConnection {
         if (certificate != null) {
             options.certificate(certificate, privateKey == null ? certificate : privateKey);
         } else if (privateKey != null) {
-            throw CliException.usage("--tls-key is the key of a certificate: add --tls-cert");
+            throw CliException.usage("--tls-key is the private key of a certificate: add --tls-cert");
         } else {
             options.key(key(address));
         }
@@ -83,8 +83,8 @@ public final class TenantConnection {
     private String key(String address) {
         String found = context.find(Setting.KEY, key, Setting.TCP, address);
         if (found == null && context.find(Setting.KEY, null) != null) {
-            throw CliException.usage("--key: is missing; the context's key is for " + context.find(Setting.TCP, null)
-                    + " and is not sent to " + address);
+            throw CliException.usage("--key: is missing; the context's API key is for "
+                    + context.find(Setting.TCP, null) + " and is not sent to " + address);
         }
         return need(found, "--key", "SLUICE_KEY");
     }
@@ -93,7 +93,7 @@ public final class TenantConnection {
         if (value == null) {
             throw CliException.usage(option + ": is missing; give it, set " + variable
                     + ", or save it with `sluice context put`"
-                    + (option.equals("--key") ? " (`sluice key create` makes a new key)" : ""));
+                    + (option.equals("--key") ? " (`sluice key create` creates a new API key)" : ""));
         }
         return value;
     }

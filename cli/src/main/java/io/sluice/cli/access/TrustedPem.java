@@ -45,10 +45,10 @@ public final class TrustedPem {
         } catch (NoSuchFileException e) {
             throw new CliException(option + ": there is no file " + pem);
         } catch (IOException | GeneralSecurityException e) {
-            throw new CliException(option + ": " + pem + " holds no certificate that can be read");
+            throw new CliException(option + ": " + pem + " contains no certificate that can be read");
         }
         if (found.isEmpty()) {
-            throw new CliException(option + ": " + pem + " holds no certificate");
+            throw new CliException(option + ": " + pem + " contains no certificate");
         }
         return found;
     }

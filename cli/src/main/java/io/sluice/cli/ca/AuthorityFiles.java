@@ -53,8 +53,8 @@ public final class AuthorityFiles {
             node.certificate().verify(authority.certificate().getPublicKey());
         } catch (SignatureException | InvalidKeyException e) {
             throw new IllegalStateException(
-                    folder.keyFile(NAME) + " is not the key of " + folder.certificateFile(NAME)
-                            + ": they are of two authorities",
+                    folder.keyFile(NAME) + " is not the private key of " + folder.certificateFile(NAME)
+                            + ": they belong to different CAs",
                     e);
         }
         folder.write(names.nodeId(), node.certificate(), node.key(), renew);
@@ -88,14 +88,14 @@ public final class AuthorityFiles {
             X509Certificate own = folder.certificate(NAME);
             Instant end = own.getNotAfter().toInstant();
             if (Instant.now().isAfter(end)) {
-                throw new IllegalStateException("the authority " + folder.certificateFile(NAME) + " has expired, on "
-                        + end + ": make a new one in another folder, and all nodes' certificates of it");
+                throw new IllegalStateException("the CA " + folder.certificateFile(NAME) + " has expired, on " + end
+                        + ": create a new CA in another directory, and issue new certificates for all nodes");
             }
             return new Certificates.Identity(
                     own, folder.key(NAME, own.getPublicKey().getAlgorithm()));
         } catch (NoSuchFileException missing) {
-            throw new IllegalStateException("no authority: " + missing.getFile()
-                    + " is missing; `./sluice ca init` makes one, --dir says where");
+            throw new IllegalStateException("there is no CA: " + missing.getFile()
+                    + " is missing; `./sluice ca init` creates one, and --dir names its directory");
         }
     }
 

@@ -43,12 +43,13 @@ public final class CaCommand extends CommandGroup {
                             description = "name of the CA (default: ${DEFAULT-VALUE})")
                     String name,
             @Mixin Output output) {
-        Issued made = perform(() -> new AuthorityFiles(dir).init(name), "a CA is there already; give another --dir");
+        Issued made =
+                perform(() -> new AuthorityFiles(dir).init(name), "a CA already exists there; give another --dir");
         Path secret = dir.resolve("cluster.secret");
         try {
             SecretFile.provideClusterSecret(secret);
         } catch (IOException e) {
-            throw new CliException("can't write the cluster's secret: " + e);
+            throw new CliException("cannot write the cluster secret: " + e);
         }
         ObjectNode answer = JsonNodeFactory.instance.objectNode();
         answer.put("ca", made.ca().toString());
@@ -56,7 +57,7 @@ public final class CaCommand extends CommandGroup {
         answer.put("secret", secret.toString());
         answer.put("notAfter", made.notAfter().toString());
         output.printer().print(answer);
-        output.say("Keep " + made.key() + " apart: whoever has it can make himself a node.");
+        output.say("Keep " + made.key() + " away from the nodes: anyone who has it can issue a node's certificate.");
     }
 
     @Command(description = "Create a node's private key, and a certificate that names the node's id and hosts.")

@@ -24,12 +24,12 @@ public record NodeNames(String nodeId, List<String> hosts) {
         }
         // The authority's own files are of this name.
         if (nodeId.equals(AuthorityFiles.NAME)) {
-            throw new IllegalArgumentException("NODE_ID '" + nodeId + "': is the name of the authority's own files");
+            throw new IllegalArgumentException("NODE_ID '" + nodeId + "': is the name of the CA's own files");
         }
         hosts = List.copyOf(hosts);
         for (String host : hosts) {
             if (!isHost(host)) {
-                throw new IllegalArgumentException("--host '" + host + "': is no host name or IP address");
+                throw new IllegalArgumentException("--host '" + host + "': is not a host name or an IP address");
             }
         }
     }

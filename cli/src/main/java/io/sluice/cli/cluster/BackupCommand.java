@@ -94,9 +94,10 @@ public final class BackupCommand implements Runnable {
                 take(store, folder, admin.api());
             }
             if ((deletes || keep != null) && store.keepsDeletedFiles()) {
-                warn("the bucket keeps versions, so deleting backups frees no room. Give it a lifecycle rule"
-                        + " that expires noncurrent versions and expired delete markers, but no current objects."
-                        + " If it has one, allow this key s3:GetLifecycleConfiguration.");
+                warn("the bucket keeps versions, so deleting backups frees no space. Give it a"
+                        + " lifecycle rule that expires noncurrent versions and expired delete markers, but"
+                        + " no current objects. If it has one, allow this access key"
+                        + " s3:GetLifecycleConfiguration.");
             }
         } catch (IOException e) {
             throw new CliException(describe(e));
@@ -123,8 +124,8 @@ public final class BackupCommand implements Runnable {
             progress.end("Backup %s is complete and verified: %s bytes, of which %s were copied."
                     .formatted(download.id(), Figures.count(manifest.bytes()), Figures.count(download.copiedBytes())));
             if (download.sharesFiles() && store.locksFiles()) {
-                warn("the bucket has an object lock, and this backup relies on older files, whose locks end before its"
-                        + " own. Add --full to write and lock each file anew.");
+                warn("the bucket has an object lock, and this backup relies on older files, whose locks"
+                        + " end before its own. Add --full to write and lock each file again.");
             }
             if (admin.printsJson()) {
                 admin.printer().print(row(download.id(), manifest).put("copiedBytes", download.copiedBytes()));
@@ -140,7 +141,7 @@ public final class BackupCommand implements Runnable {
 
     private void prune(BackupFolder folder) throws IOException {
         if (!folder.exists()) {
-            throw new IOException(dir + " holds no backups: name the folder that `sluice backup` wrote to");
+            throw new IOException(dir + " contains no backups: name the directory that `sluice backup` wrote to");
         }
         Closeable lock = folder.lock();
         try (lock) {
@@ -169,7 +170,7 @@ public final class BackupCommand implements Runnable {
             try {
                 if (verify) {
                     folder.verify(id, sound, bytes -> {});
-                    admin.say("Backup " + id + " is sound.");
+                    admin.say("Backup " + id + " is intact.");
                 }
                 rows.add(row(id, folder.manifest(id)));
             } catch (IOException e) {

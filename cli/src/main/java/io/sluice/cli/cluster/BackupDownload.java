@@ -184,7 +184,7 @@ final class BackupDownload {
                 }
             }
         } catch (IOException e) {
-            progress.end("Backup " + lastId + " is of no use: " + e.getMessage());
+            progress.end("Backup " + lastId + " cannot be used: " + e.getMessage());
         }
         return last;
     }
@@ -210,13 +210,13 @@ final class BackupDownload {
             throws IOException {
         String cluster = begun.at("/logs/0/cluster").asText();
         if (!last.cluster().equals(cluster)) {
-            throw new IOException("%s holds backups of cluster '%s', not '%s': name another folder"
+            throw new IOException("%s contains backups of cluster '%s', not '%s': name another directory"
                     .formatted(folder.location(), last.cluster(), cluster));
         }
         boolean mayLackRecord = !branch.isEmpty() || !FormatFeature.BACKUP_RECORDS.isIn(last.format());
         if ((sameBranch && aheadCount(last, begun) < 0) || !(hasRecord || mayLackRecord)) {
-            throw new IOException(folder.location() + " holds backups that cluster '" + cluster
-                    + "' does not know, so it may have been set up anew: restore one, or name another folder");
+            throw new IOException(folder.location() + " contains backups that cluster '" + cluster
+                    + "' does not know, so it may have been recreated: restore one, or name another directory");
         }
     }
 

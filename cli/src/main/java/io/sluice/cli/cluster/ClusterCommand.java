@@ -86,7 +86,8 @@ public final class ClusterCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     count == 2
-                            ? "two nodes can't go on without each other, which is worse than one: give 3 or more"
+                            ? "two nodes are less available than one, because neither can continue"
+                                    + " without the other: give 3 or more"
                             : "give 1 node, or 3 to " + MAX_NODES);
         }
         if (firstPort != 0) {
@@ -105,7 +106,7 @@ public final class ClusterCommand implements Callable<Integer> {
             err.flush();
             watch(cluster, err);
         }
-        throw new CliException("no node runs any more; their logs are beside their folders in " + data);
+        throw new CliException("no node runs any more; their logs are beside their directories in " + data);
     }
 
     /** Tells of each node that ends; returns when none is left. */
@@ -160,8 +161,9 @@ public final class ClusterCommand implements Callable<Integer> {
                 .filter(port -> !isFree(port))
                 .findFirst()
                 .ifPresent(port -> {
-                    throw new CliException("port " + port + " is taken, perhaps by another node: end that, or choose"
-                            + " other ports, for example --port " + (firstPort + 1_000) + " (0 for any free ones)");
+                    throw new CliException(
+                            "port " + port + " is in use, perhaps by another node: stop that process, or choose other"
+                                    + " ports, for example --port " + (firstPort + 1_000) + " (0 for any free ones)");
                 });
     }
 

@@ -153,7 +153,7 @@ public final class ClusterNodeCommand extends CommandGroup {
             }
             Thread.sleep(POLL_MS);
         }
-        admin.done(added, name + " takes groups");
+        admin.done(added, name + " accepts queue groups");
     }
 
     @Command(

@@ -206,7 +206,7 @@ public final class ApplyCommand implements Runnable {
         try {
             JsonNode answer = step.send().get();
             if (answer.path("status").asText().equals("pending")) {
-                admin.say("the change of " + step.name() + " is stored, and not in force yet");
+                admin.say("the change of " + step.name() + " is stored, and not in effect yet");
             }
             if (answer.has("warning")) {
                 admin.say("warning for " + step.name() + ": "
@@ -275,7 +275,7 @@ public final class ApplyCommand implements Runnable {
         for (JsonNode each : line.path("consequences")) {
             boolean drops = each.path("drops").asBoolean();
             String wayBack = drops && each.has("wayBack")
-                    ? "; way back: " + each.path("wayBack").asText()
+                    ? "; to undo: " + each.path("wayBack").asText()
                     : "";
             if (drops || !deletes) {
                 print(

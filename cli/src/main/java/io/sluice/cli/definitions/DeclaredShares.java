@@ -101,7 +101,7 @@ record DeclaredShares(Map<String, Offer> offers, Map<String, Link> links) {
 
     private static String text(JsonNode entry, String field) {
         if (!entry.path(field).isTextual()) {
-            throw new CliException("the field " + field + " needs a text");
+            throw new CliException("the field " + field + " must be a string");
         }
         return entry.path(field).asText();
     }

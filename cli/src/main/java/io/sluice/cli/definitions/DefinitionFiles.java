@@ -134,7 +134,7 @@ public final class DefinitionFiles {
         String json = secrets.resolve(body, place).toString();
         totalChars += json.length();
         if (totalChars > DefinitionPaths.MOST_TOTAL_MB << 20) {
-            throw new CliException(file + ": the files stand for more than " + DefinitionPaths.MOST_TOTAL_MB
+            throw new CliException(file + ": the files expand to more than " + DefinitionPaths.MOST_TOTAL_MB
                     + "MB of JSON: check their aliases, or apply them in parts");
         }
         Document earlier = (kind.equals("tenant") ? tenants : plans).put(name, new Document(place, name, json));

@@ -68,13 +68,14 @@ final class DefinitionPaths {
     /** Hidden entries are skipped: a checkout has workflows there, and a mounted ConfigMap has copies. */
     private void addFolder(Path folder, int level) throws IOException {
         if (level > MOST_LEVELS) {
-            throw new IOException("its folders are nested more than " + MOST_LEVELS + " levels deep: check its links");
+            throw new IOException(
+                    "its directories are nested more than " + MOST_LEVELS + " levels deep: check its links");
         }
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(
                 folder, entry -> !entry.getFileName().toString().startsWith("."))) {
             for (Path entry : entries) {
                 if (++entryCount > MOST_ENTRIES) {
-                    throw new IOException("there are more than " + MOST_ENTRIES + " files and folders: name fewer");
+                    throw new IOException("there are more than " + MOST_ENTRIES + " files and directories: name fewer");
                 } else if (Files.isDirectory(entry)) {
                     addFolder(entry, level + 1);
                 } else if (entry.toString().matches("(?is).*\\.(ya?ml|json)")) {

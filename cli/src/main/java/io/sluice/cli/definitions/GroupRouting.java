@@ -96,7 +96,7 @@ record GroupRouting(Map<String, Exchange> exchanges, Set<Binding> bindings, Map<
                 .forEach(each -> refuse(
                         "policy " + name + "/" + each.name(),
                         inMemory
-                                ? "a group in memory has no policies: set the options of its queues"
+                                ? "an in-memory queue group has no policies: set the options of its queues"
                                 : each.spec().problem()));
         return routing;
     }

@@ -105,7 +105,7 @@ final class OwnLimitRules {
             String name = each.path("scope") + " " + each.path("limit")
                     + each.path("observe").asBoolean() + each.has("until");
             if (!(each instanceof ObjectNode rule) || rules.put(name, rule) != null) {
-                throw new CliException(FIELD + ": " + each + " is no rule, or is declared twice");
+                throw new CliException(FIELD + ": " + each + " is not a limit rule, or is declared twice");
             }
         }
         return rules;

@@ -74,8 +74,8 @@ final class PrunePlanner {
             }
             ObjectNode answer = (ObjectNode) requests.api().delete(path);
             answer.withArray("warnings")
-                    .add("the revocation of key " + key
-                            + " is final, since this node's release has no grace period for keys");
+                    .add("the revocation of API key " + key
+                            + " is final, since this node's release has no grace period for API keys");
             return answer;
         }
     }

@@ -59,15 +59,15 @@ final class RabbitDefinitions {
         each(export, "queues", this::queue);
         each(export, "exchanges", this::exchange);
         each(export, "bindings", this::binding);
-        each(export, "users", item -> gap("user", item, "clients log in with a key: `sluice key create`"));
+        each(export, "users", item -> gap("user", item, "clients log in with an API key: `sluice key create`"));
         each(
                 export,
                 "permissions",
-                item -> gap("permission", item, "permissions belong to a key: `sluice key create -p`"));
+                item -> gap("permission", item, "permissions belong to an API key: `sluice key create -p`"));
         each(
                 export,
                 "topic_permissions",
-                item -> gap("topic permission", item, "permissions hold for a whole exchange"));
+                item -> gap("topic permission", item, "permissions apply to a whole exchange"));
         addPolicies(export);
         each(
                 export,
@@ -150,8 +150,8 @@ final class RabbitDefinitions {
         TenantItem group = new TenantItem(names[0], names.length == 1 ? GROUP : names[1]);
         if (!Names.isValid(group.tenant()) || !Names.isValid(group.name()) || groups.containsValue(group)) {
             throw new CliException(
-                    "vhost '" + vhost + "' needs a place of its own, named with a-z 0-9 . _ -: add --vhost '" + vhost
-                            + "=TENANT[/GROUP]'");
+                    "vhost '" + vhost + "' needs its own tenant or queue group, named with a-z 0-9 . _ -: add --vhost '"
+                            + vhost + "=TENANT[/GROUP]'");
         }
         groups.put(vhost, group);
         ExchangeSpec.BUILT_IN.forEach(spec -> ends.add(List.of(vhost, "exchange", spec.name())));
@@ -172,7 +172,10 @@ final class RabbitDefinitions {
         place(name);
         if (!item.path("limits").isEmpty()) {
             gaps.add(new Gap(
-                    "limits", name, item.path("limits").toString(), "set those of the tenant: `sluice limits`"));
+                    "limits",
+                    name,
+                    item.path("limits").toString(),
+                    "set the tenant's limits instead: `sluice limits`"));
         }
     }
 
@@ -268,7 +271,11 @@ final class RabbitDefinitions {
         if (!source.isEmpty()
                 && !ends.containsAll(List.of(List.of(vhost, "exchange", source), List.of(vhost, kind, destination)))) {
             gaps.add(new Gap(
-                    "binding", vhost, name, "an end is left out, or is not in the file, as internal exchanges are"));
+                    "binding",
+                    vhost,
+                    name,
+                    "its source or destination is not imported, or is missing from the file, as"
+                            + " internal exchanges are"));
         } else if (arguments(item).values().stream().anyMatch(JsonNode::isContainerNode)) {
             gaps.add(new Gap("binding", vhost, name, "lists and tables cannot be matched"));
         } else if (!source.isEmpty()) {
@@ -322,7 +329,10 @@ final class RabbitDefinitions {
             } else if (problem != null) {
                 gap("key of policy", item, problem);
             } else if (key == PolicyKey.EXPIRES) {
-                gap("key of policy", item, "expires has no effect on imported queues, only on those that clients make");
+                gap(
+                        "key of policy",
+                        item,
+                        "expires has no effect on imported queues, only on queues that clients declare");
             }
             if (problem == null) {
                 definition.put(label, text);

@@ -183,7 +183,7 @@ final class SharePlanner {
     private void planOffer(Offer offer, List<Step> tenantSteps, ShareSteps later) {
         QueueShape stream = shapeAfterRun(offer.stream());
         if (!stream.form().equals("stream")) {
-            throw new CliException("queue " + offer.stream() + " has form " + stream.form()
+            throw new CliException("queue " + offer.stream() + " has the queue type " + stream.form()
                     + ", and only a stream can be offered: declare it with `form: stream`, or leave out the offer");
         } else if (offer.to().equals(tenant)) {
             throw new CliException("a tenant needs no offer for its own stream: name another tenant");

@@ -131,7 +131,7 @@ final class TenantPartsPlanner {
                 earlier.withArray("exchanges").add(GroupRouting.withoutDefaults(exchange));
             } else if (!known.equals(exchange)) {
                 throw new CliException(what + " exists as " + GroupRouting.withoutDefaults(known)
-                        + " and cannot change: delete it first, or take another name");
+                        + " and cannot change: delete it first, or choose another name");
             }
         });
         List<GroupRouting.Binding> added = wanted.bindings().stream()

@@ -35,23 +35,25 @@ final class UndeleteHints {
                     + deleted.path(kind).asText();
             if (kind.equals("key") && made.remove("key " + name)) {
                 preview.withArray("hints")
-                        .add("key " + name + " is made anew, with another secret. The deleted one is kept until "
+                        .add("key " + name + " is recreated, with another secret. The earlier API key stays"
+                                + " soft-deleted until "
                                 + deleted.path("keptUntil").asText() + ": `sluice key undelete " + tenant + " " + name
-                                + "` brings it back, with --replace once its name is taken");
+                                + "` undeletes it, with --replace once its name is taken");
             } else if (made.remove(kind + " " + name)) {
                 preview.withArray("hints")
-                        .add(kind + " " + name + " is made anew and empty. The deleted one is kept until "
+                        .add(kind + " " + name
+                                + " is recreated without messages. The earlier one stays soft-deleted until "
                                 + deleted.path("keptUntil").asText() + ": `sluice " + kind + " undelete "
                                 + (exists ? tenant + " " : "") + name
-                                + "` brings it back, with --as NAME once its name is taken"
+                                + "` undeletes it, with --as NAME once its name is taken"
                                 + (kind.equals("queue") ? ", or with --merge if both are work queues" : ""));
             }
         }
     }
 
     static String ofPrunedKey(String tenant, JsonNode kept) {
-        return "kept until " + kept.path("keptUntil").asText() + "; way back: sluice key undelete " + tenant + " "
-                + kept.path("key").asText();
+        return "soft-deleted until " + kept.path("keptUntil").asText() + "; to undo: sluice key undelete " + tenant
+                + " " + kept.path("key").asText();
     }
 
     private JsonNode deletedTenants() {

@@ -94,7 +94,7 @@ final class YamlDocuments {
                 JsonNode source = value();
                 (source.isArray() ? source : List.of(source)).forEach(merged::add);
             } else if (!name.isValueNode() || name.isNull()) {
-                throw mistake("the name of a field is no text: put it in quotes");
+                throw mistake("the name of a field is not a string: put it in quotes");
             } else if (object.has(name.asText())) {
                 throw mistake(String.format(Locale.ROOT, "%.80s is given twice: keep one", name));
             } else {

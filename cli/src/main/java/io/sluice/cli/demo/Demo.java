@@ -39,7 +39,7 @@ public final class Demo {
         say("1. Two tenants, onboarded with one REST call each");
         DemoTenant acme = DemoTenant.onboard(node, "acme");
         DemoTenant noisy = DemoTenant.onboard(node, "noisy");
-        say("   acme and noisy, each with a group 'orders', its queues, and a key of its own");
+        say("   acme and noisy, each with a group 'orders', its queues, and its own API key");
         socket(acme);
         isolation(acme, noisy);
         return new Ending(checks.kept(), acme.key());
@@ -64,8 +64,7 @@ public final class Demo {
     }
 
     private void isolation(DemoTenant acme, DemoTenant noisy) throws IOException, InterruptedException {
-        say("3. acme alone: " + STEADY_PER_SECOND
-                + " messages a second over TCP, each forced to disk before it is confirmed");
+        say("3. acme alone: " + STEADY_PER_SECOND + " messages a second over TCP, each fsynced before it is confirmed");
         try (SteadyTraffic steady = new SteadyTraffic(acme, STEADY_PER_SECOND)) {
             Thread.sleep(1_000L * Math.min(3, seconds));
             List<Double> alone = watch(steady, null);
@@ -93,7 +92,8 @@ public final class Demo {
             flood.settle();
             long held = noisy.depth() - before;
             checks.check(
-                    "noisy's backlog holds every message that was confirmed to it: " + held, held == flood.confirmed());
+                    "noisy's backlog contains every message that was confirmed to it: " + held,
+                    held == flood.confirmed());
         }
         noisy.purge();
     }
@@ -133,7 +133,7 @@ public final class Demo {
                 "a second consumer replays the " + count + " messages since then",
                 count > 0 && acme.replays(first, count));
         String back = "{\"form\":\"work\",\"maxMessages\":0}";
-        say("   a dry run of the way back says:");
+        say("   a dry run of the reverse change says:");
         for (JsonNode each : acme.change("?dryRun=true", back).path("consequences")) {
             say("     " + each.path("what").asText());
         }

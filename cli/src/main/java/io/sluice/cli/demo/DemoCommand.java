@@ -53,7 +53,7 @@ public final class DemoCommand implements Callable<Integer> {
                 return ending.kept() ? 0 : 1;
             }
             out.println(nextSteps(node, ending.key()));
-            out.println("the node goes on running; Ctrl-C ends it");
+            out.println("the node keeps running; Ctrl-C stops it");
             out.flush();
             while (node.alive()) {
                 Thread.sleep(500);
@@ -121,7 +121,7 @@ public final class DemoCommand implements Callable<Integer> {
                 + "/readyz");
         out.println("console      " + console(node));
         out.println("admin token  " + node.data().resolve("admin.token"));
-        out.println("data folder  " + node.data() + "   log " + node.logFile());
+        out.println("data dir     " + node.data() + "   log " + node.logFile());
         out.flush();
     }
 }

@@ -31,7 +31,7 @@ record DemoTenant(String name, String key, LocalNode node) {
                 return new DemoTenant(name, each.get("key").asText(), node);
             }
         }
-        throw new IOException("the answer to onboarding " + name + " shows no key: " + answer);
+        throw new IOException("the response to onboarding " + name + " contains no API key: " + answer);
     }
 
     SluiceClient connect() {

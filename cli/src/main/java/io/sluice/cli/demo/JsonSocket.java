@@ -45,7 +45,7 @@ final class JsonSocket implements AutoCloseable {
                 return node;
             }
             if (got.equals("error") || got.equals("reject")) {
-                throw new IOException("the server answered " + node);
+                throw new IOException("the server responded with " + node);
             }
         }
     }

@@ -66,7 +66,7 @@ final class DeviceKeys {
                 }
             }
         }
-        admin.say("made " + (secrets.size() - existing.size()) + " device keys; " + existing.size() + " existed");
+        admin.say("created " + (secrets.size() - existing.size()) + " device keys; " + existing.size() + " existed");
     }
 
     /** The secrets by name; empty where the server is to generate one. */

@@ -83,7 +83,7 @@ public final class KeyCommand extends CommandGroup {
                         .put("afterMs", Durations.toMs("--valid", valid))
                         .put("reason", reason == null ? "" : reason);
             } else if (reason != null) {
-                throw CliException.usage("--reason is for a key that expires: add --valid");
+                throw CliException.usage("--reason is for an API key that expires: add --valid");
             }
         }
     }
@@ -189,11 +189,12 @@ public final class KeyCommand extends CommandGroup {
             JsonNode answer = admin.api().delete(path(key) + (made ? "?made=true" : ""));
             admin.done(answer, "revoked " + key);
             if (!answer.path("made").isEmpty()) {
-                admin.say("still valid, though made or rotated with it: " + Printer.text(answer.path("made")));
+                admin.say("still valid, though created or rotated with it: " + Printer.text(answer.path("made")));
             }
         } else {
             String which = secret.name().toLowerCase(Locale.ROOT);
-            admin.done(admin.api().delete(path(key) + "/secrets/" + which), "ended the " + which + " secret of " + key);
+            admin.done(
+                    admin.api().delete(path(key) + "/secrets/" + which), "revoked the " + which + " secret of " + key);
         }
     }
 

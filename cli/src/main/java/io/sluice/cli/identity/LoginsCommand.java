@@ -68,7 +68,7 @@ public final class LoginsCommand extends CommandGroup {
         try {
             String pem = TextFiles.read(file);
             if (pem.contains("PRIVATE KEY")) {
-                throw new CliException("--ca: " + file + " holds a private key: give the certificates only");
+                throw new CliException("--ca: " + file + " contains a private key: give the certificates only");
             }
             return pem;
         } catch (IOException e) {

@@ -149,8 +149,8 @@ public final class ConsumeCommand implements Callable<Integer> {
             if (end == End.READER_GONE) {
                 spec.commandLine()
                         .getErr()
-                        .println("sluice: the output was closed; what its reader had not taken is back in the queue"
-                                + " (to take three messages: --count 3)");
+                        .println("sluice: the output was closed; the messages that were not read are"
+                                + " requeued (to take three messages: --count 3)");
             }
         } finally {
             ended.countDown();
@@ -278,8 +278,8 @@ public final class ConsumeCommand implements Callable<Integer> {
             delivery.nack(true, RETRY_MS);
             spec.commandLine()
                     .getErr()
-                    .println("sluice: a message of " + address + " was returned as failed (delivery "
-                            + delivery.deliveryCount() + "): " + e.getMessage());
+                    .println("sluice: a message of " + address + " was nacked (delivery " + delivery.deliveryCount()
+                            + "): " + e.getMessage());
             return null;
         }
     }

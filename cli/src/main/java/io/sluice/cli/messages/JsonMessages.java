@@ -94,7 +94,8 @@ final class JsonMessages {
     static Message read(byte[] line, Message defaults) {
         JsonNode node = parse(line);
         if (!node.isObject()) {
-            throw new CliException("not a JSON object; --json wants one a line, as `consume --json` prints them");
+            throw new CliException(
+                    "not a JSON object; --json needs one object on each line, as `consume --json` prints" + " them");
         }
         if (node.has("body") == node.has("bodyBase64")) {
             throw new CliException("give one of body and bodyBase64");
@@ -153,7 +154,7 @@ final class JsonMessages {
 
     private static Map<String, String> headers(Message message, JsonNode value) {
         if (!value.isObject()) {
-            throw new CliException("headers: must be an object of texts");
+            throw new CliException("headers: must be an object of strings");
         }
         Map<String, String> headers = new LinkedHashMap<>(message.headers());
         value.fields().forEachRemaining(header -> headers.put(header.getKey(), text("headers", header.getValue())));
@@ -165,7 +166,7 @@ final class JsonMessages {
             throw new CliException(field + ": must be text, is " + value);
         }
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(value.textValue())) {
-            throw new CliException(field + ": holds half of a surrogate pair; give bytes as bodyBase64");
+            throw new CliException(field + ": contains half of a surrogate pair; give bytes as bodyBase64");
         }
         return value.textValue();
     }

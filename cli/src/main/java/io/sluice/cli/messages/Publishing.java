@@ -158,7 +158,7 @@ final class Publishing {
             }
         }
         if (stalled) {
-            stop("no answer from the server for " + Figures.duration(STALLED_MS));
+            stop("no response from the server for " + Figures.duration(STALLED_MS));
         }
     }
 
@@ -180,7 +180,7 @@ final class Publishing {
             answeredWhenHeld = answered;
         }
         String value = throttle.perSecond() > 0 ? " = " + Figures.count(throttle.perSecond()) : "";
-        String held = "held back by " + throttle.limit() + value;
+        String held = "throttled by " + throttle.limit() + value;
         long perSecond = speed(nowNs, throttle);
         return all && perSecond > 0
                 ? held + rest + ", about " + Figures.duration(Math.max(1_000, 1_000 * left / perSecond))

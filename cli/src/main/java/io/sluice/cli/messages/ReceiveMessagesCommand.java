@@ -123,7 +123,7 @@ public final class ReceiveMessagesCommand implements Callable<Integer> {
         long late = acks.stream().filter(acked -> !acked.join()).count();
         if (late > 0) {
             throw new CliException("the lease of " + late
-                    + " messages was over before they were acked; they come again:" + " give a longer --lease");
+                    + " messages expired before they were acked, so they are redelivered: give a longer --lease");
         }
     }
 }

@@ -98,7 +98,7 @@ public final class RequestCommand implements Callable<Integer> {
                 Throttle throttle = notes.throttle();
                 throw new CliException(replies.size() + " of " + count + " replies came within " + timeout
                         + ": check that a consumer of " + address + " replies, or give a longer --timeout"
-                        + (throttle == null ? "" : "; the limit " + throttle.limit() + " held the request back"));
+                        + (throttle == null ? "" : "; the limit " + throttle.limit() + " throttled the request"));
             }
         }
         return 0;

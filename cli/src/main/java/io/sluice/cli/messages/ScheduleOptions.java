@@ -89,7 +89,7 @@ final class ScheduleOptions {
                     name, OffsetDateTime.parse(String.valueOf(at)).toInstant().toEpochMilli());
         } catch (DateTimeParseException | ArithmeticException e) {
             throw CliException.usage(
-                    "--schedule-at: '" + at + "' is no time; give one with its zone, such as 2030-01-31T08:00:00Z");
+                    "--schedule-at: '" + at + "' is not a time; give one with its zone, such as 2030-01-31T08:00:00Z");
         }
     }
 

@@ -73,7 +73,7 @@ public final class SettleMessagesCommand implements Callable<Integer> {
                 spec.commandLine()
                         .getErr()
                         .println("sluice: " + gone + " of " + receipts.size()
-                                + " receipts had no effect: their lease was over, or they are none of this tenant");
+                                + " receipts had no effect: their lease had expired, or they belong to another tenant");
             }
             return gone > 0 ? 1 : 0;
         }
@@ -83,7 +83,7 @@ public final class SettleMessagesCommand implements Callable<Integer> {
         try {
             return client.receipt(text);
         } catch (IllegalArgumentException e) {
-            throw CliException.usage("'" + text + "' is no receipt");
+            throw CliException.usage("'" + text + "' is not a receipt");
         }
     }
 

@@ -52,6 +52,6 @@ final class StoredMessages {
         String which = skipped == 0
                 ? "the first " + Figures.count(count) + (count == 1 ? " is" : " are")
                 : "messages " + first.getKey() + "-" + first.getValue() + " are";
-        return which + " stored; --skip " + first.getValue() + " goes on from there";
+        return which + " stored; --skip " + first.getValue() + " continues from there";
     }
 }

@@ -72,7 +72,7 @@ public final class ConnectionCommand extends CommandGroup {
         if (page.path("next").isTextual()) {
             admin.say("there are more: --limit or --find shows others");
         }
-        page.path("silent").forEach(node -> admin.say("node " + node.asText() + " did not answer"));
+        page.path("silent").forEach(node -> admin.say("node " + node.asText() + " did not respond"));
     }
 
     private static String key(JsonNode connection) {

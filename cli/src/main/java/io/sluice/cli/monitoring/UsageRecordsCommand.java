@@ -106,7 +106,7 @@ public final class UsageRecordsCommand implements Callable<Integer> {
             out.print(begun ? page.substring(page.indexOf('\n') + 1) : page);
             begun = true;
         } else if (!(AdminApi.parse(page).path("records") instanceof ArrayNode records)) {
-            throw new CliException("the answer has no usage records: is --server the admin interface of a node?");
+            throw new CliException("the response has no usage records: is --server the admin API of a node?");
         } else if (admin.printsJson()) {
             for (JsonNode record : records) {
                 out.print((begun ? ",\n" : "{\"records\":[\n") + record);

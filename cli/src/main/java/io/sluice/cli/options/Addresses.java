@@ -12,7 +12,7 @@ public final class Addresses {
     public static String[] split(String address) {
         String[] parts = address.split("/", -1);
         if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
-            throw CliException.usage("'" + address + "' is no queue address; expected GROUP/QUEUE");
+            throw CliException.usage("'" + address + "' is not a queue address; expected GROUP/QUEUE");
         }
         return parts;
     }
@@ -48,6 +48,6 @@ public final class Addresses {
     }
 
     private static String problem(String address) {
-        return "--server: '" + address + "' is no address; expected http://HOST:PORT or https://HOST:PORT";
+        return "--server: '" + address + "' is not an address; expected http://HOST:PORT or https://HOST:PORT";
     }
 }

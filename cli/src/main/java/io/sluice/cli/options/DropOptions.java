@@ -26,7 +26,7 @@ public final class DropOptions {
     /** The same for a command that needs {@code --yes}. */
     public String addTo(String path, boolean yes) {
         if (!yes && !dryRun) {
-            throw CliException.usage("Missing required option: '--yes'; --dry-run tells what it would drop");
+            throw CliException.usage("Missing required option: '--yes'; --dry-run shows what it would drop");
         }
         return addTo(path);
     }

@@ -15,7 +15,7 @@ public final class Durations {
         OptionalLong ms = Unit.MS.parse(text);
         if (ms.isEmpty() || Unit.COUNT.parse(text).orElse(0) != 0) {
             throw CliException.usage(option + ": '" + text
-                    + "' is no length of time; give a whole number with ms, s, m, h or d, such as 10m or 2h");
+                    + "' is not a duration; give a whole number with ms, s, m, h or d, such as 10m or 2h");
         }
         return ms.getAsLong();
     }

@@ -17,7 +17,7 @@ public final class GraceOptions {
 
     public String addTo(String path) {
         if (purge && keep != null) {
-            throw CliException.usage("--purge keeps nothing: give --keep or --purge, not both");
+            throw CliException.usage("--purge erases without a grace period: give --keep or --purge, not both");
         }
         return keep == null
                 ? DropOptions.with(path, "purge", purge)

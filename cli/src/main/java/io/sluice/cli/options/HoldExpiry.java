@@ -36,7 +36,7 @@ public final class HoldExpiry {
                     .formatted(Figures.count(kept)));
         }
         if (!report.path("complete").asBoolean(true)) {
-            text.append("; a shard did not say what has expired: see `sluice expiry list`");
+            text.append("; a shard did not report its expired messages: see `sluice expiry list`");
         }
         return text.toString();
     }

@@ -73,7 +73,7 @@ public final class KeyValues {
         OptionalLong rate = unit(name).parse(value.substring(0, colon));
         OptionalLong burst = unit(name).parse(value.substring(colon + 1));
         if (rate.isEmpty() || burst.isEmpty()) {
-            throw CliException.usage(name + ": '" + value + "' is no rate; expected RATE or RATE:BURST, each "
+            throw CliException.usage(name + ": '" + value + "' is not a rate; expected RATE or RATE:BURST, each "
                     + unit(name).hint());
         }
         return JSON.objectNode().put("rate", rate.getAsLong()).put("burst", burst.getAsLong());

@@ -23,7 +23,7 @@ public final class SecretSources {
         } catch (FileSystemException e) {
             throw CliException.usage(field + ": the file is missing or may not be read: check its path and its owner");
         } catch (IOException e) {
-            throw CliException.usage(field + ": the file is no text: name a file that has only the secret");
+            throw CliException.usage(field + ": the file is not a text file: name a file that has only the secret");
         }
     }
 

@@ -91,7 +91,7 @@ public final class ExchangeCommand extends CommandGroup {
                         drop.addTo("/exchanges/delete"),
                         "name",
                         AdminApi.JSON.createObjectNode().put("ifUnused", ifUnused)),
-                admin.item(words) + " is gone");
+                admin.item(words) + " is deleted");
     }
 
     @Command(description = "Bind a queue or another exchange to an exchange.")

@@ -32,9 +32,9 @@ record MergeRunner(AdminOptions admin, TenantItem queue, String path) {
             long left = merge.path("left").asLong();
             if (idle == MOST_IDLE_REQUESTS) {
                 throw new CliException(
-                        left + " messages wait in " + merge.path("from").asText() + " for room in " + queue
-                                + ": consume there, or raise maxMessages or maxBytes."
-                                + " The server goes on; run this again to finish");
+                        left + " messages wait in " + merge.path("from").asText() + " for capacity in " + queue
+                                + ": consume there, or raise maxMessages or maxBytes. The merge continues on the"
+                                + " server; run this command again to finish it");
             }
             merge = admin.api().post(path, null).path("merge");
             idle = merge.path("left").asLong() < left ? 0 : idle + 1;
@@ -56,9 +56,10 @@ record MergeRunner(AdminOptions admin, TenantItem queue, String path) {
                 answer,
                 "merged the deleted queue into " + queue + (messages.isNumber() ? ", messages: " + messages : "")
                         + (isOnlyDelayed(merge)
-                                ? "; " + merge.path("left") + " delayed ones wait in "
+                                ? "; " + merge.path("left") + " delayed messages wait in "
                                         + merge.path("from").asText()
-                                        + ", and follow when they are due. Run this again then to remove that queue"
+                                        + ", and follow when they are due. Then run this command again to remove that"
+                                        + " queue"
                                 : ""));
     }
 

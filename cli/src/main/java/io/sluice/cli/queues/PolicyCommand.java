@@ -63,7 +63,7 @@ public final class PolicyCommand extends CommandGroup {
                     List<String> words) {
         admin.done(
                 post(admin, words, drop.addTo("/policies/delete"), AdminApi.JSON.createObjectNode()),
-                "policy " + admin.item(words) + " is gone");
+                "policy " + admin.item(words) + " is deleted");
     }
 
     private static JsonNode post(AdminOptions admin, List<String> words, String path, ObjectNode body) {

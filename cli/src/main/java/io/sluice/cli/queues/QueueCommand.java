@@ -273,7 +273,7 @@ public final class QueueCommand extends CommandGroup {
             @Option(names = "--stop", description = "stop the running redrive") boolean stop) {
         TenantItem item = admin.queue(queue);
         if (stop) {
-            admin.done(admin.api().delete(path(item) + "/redrive"), "stopped: " + item + " sends no more back");
+            admin.done(admin.api().delete(path(item) + "/redrive"), "stopped: " + item + " redrives no more messages");
         } else if (options.positions == null) {
             new RedriveRunner(admin, item.toString(), path(item)).run(options.order());
         } else {

@@ -34,7 +34,7 @@ final class QueueFinder {
                         + URLEncoder.encode(find, StandardCharsets.UTF_8) + after);
                 page.path("queues").forEach(rows::add);
                 if (!page.path("complete").asBoolean(true)) {
-                    notes.accept("local queues of " + tenant + " may be missing: not all groups answered");
+                    notes.accept("temporary queues of " + tenant + " may be missing: not all queue groups responded");
                 }
                 after = page.hasNonNull("next") ? "&after=" + page.path("next").asText() : "";
             } while (!after.isEmpty());

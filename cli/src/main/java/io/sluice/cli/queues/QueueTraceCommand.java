@@ -62,7 +62,7 @@ final class QueueTraceCommand implements Runnable {
                 .get(QueueCommand.path(item) + "/trace?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8) + "&key="
                         + URLEncoder.encode(key, StandardCharsets.UTF_8));
         admin.printer().rows(page, (ArrayNode) page.path("events"), COLUMNS);
-        page.path("silent").forEach(node -> admin.say("node " + node.asText() + " did not answer"));
+        page.path("silent").forEach(node -> admin.say("node " + node.asText() + " did not respond"));
         if (!page.path("complete").asBoolean()) {
             admin.say("events may be missing: nodes keep only tracing.eventsPerSecond and tracing.eventsPerTenant");
         }

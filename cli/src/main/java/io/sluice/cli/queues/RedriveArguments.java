@@ -36,7 +36,7 @@ final class RedriveArguments {
         }
         if (positions != null && (count != null || perSecond != null)) {
             throw new CliException(
-                    "--position names the messages, and they go at once: leave out --count and --per-second");
+                    "--position names the messages, and they are sent at once: leave out --count and --per-second");
         }
         ObjectNode order = AdminApi.JSON.createObjectNode();
         if (to != null) {

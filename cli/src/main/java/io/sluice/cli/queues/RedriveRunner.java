@@ -27,8 +27,8 @@ final class RedriveRunner {
 
     /** Waits until all have gone. The server goes on if this is interrupted. */
     void run(ObjectNode order) {
-        Thread onSignal = new Thread(() -> admin.say("the server goes on sending messages back: `sluice queue get "
-                + name + "` shows how far it is, `sluice queue redrive " + name + " --stop` stops it"));
+        Thread onSignal = new Thread(() -> admin.say("the redrive continues on the server: `sluice queue get " + name
+                + "` shows its progress, `sluice queue redrive " + name + " --stop` stops it"));
         long wanted = api.post(queue + "/redrive", order).path("messages").asLong();
         Runtime.getRuntime().addShutdownHook(onSignal);
         JsonNode progress = wanted == 0 ? order : progress();
@@ -67,7 +67,8 @@ final class RedriveRunner {
 
     private static String stalled(long moved, long wanted) {
         return soFar(moved, wanted, Long.MAX_VALUE)
-                + ": the next one waits for room in its queue. Consume there, or raise maxMessages or maxBytes";
+                + ": the next message waits because its target queue is full. Consume there, or raise maxMessages or"
+                + " maxBytes";
     }
 
     /** Of messages that were named by their positions. */
@@ -75,14 +76,15 @@ final class RedriveRunner {
         String text = soFar(moved, wanted, Long.MAX_VALUE);
         return moved == wanted
                 ? text
-                : text + ": the others are not ready at these positions (`sluice queue peek` shows them), or the queue"
-                        + " to go back to is full or missing (--to names another one); a stream takes none back";
+                : text + ": the other messages are not ready at these positions (`sluice queue peek` shows"
+                        + " them), or their target queue is full or missing (--to names another queue); a"
+                        + " stream cannot be the target of a redrive";
     }
 
     private JsonNode progress() {
         JsonNode found = api.get(queue);
         if (found.path("status").asText().equals("incomplete")) {
-            throw new CliException("a partition of " + name + " does not answer, so the progress is not known");
+            throw new CliException("a partition of " + name + " does not respond, so the progress is not known");
         }
         return found.path("redrive");
     }
@@ -92,9 +94,9 @@ final class RedriveRunner {
             return wanted == 0 ? "there is no message to send back" : "sent back " + moved + " messages";
         }
         String why = stopped
-                ? "somebody stopped it"
-                : "the others have no queue to go back to (--to names one), are with consumers, or left meanwhile"
-                        + "; a stream takes none back";
+                ? "the redrive was stopped"
+                : "the other messages have no target queue (--to names one), are unacked, or have"
+                        + " left the queue meanwhile; a stream cannot be the target of a redrive";
         return "sent back " + moved + " of " + wanted + " messages: " + why;
     }
 

@@ -44,8 +44,8 @@ public final class S3Provider implements BackupStore.Provider {
         Matcher location = LOCATION.matcher(url);
         if (!location.matches()) {
             // Not repeated here, since it may hold a secret.
-            throw new IOException("the URL must be s3://BUCKET/PREFIX: give the server in AWS_ENDPOINT_URL,"
-                    + " and keys in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+            throw new IOException("the URL must be s3://BUCKET/PREFIX: give the server in AWS_ENDPOINT_URL, and the"
+                    + " credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
         }
         try {
             return new S3Store(

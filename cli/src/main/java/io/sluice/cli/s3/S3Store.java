@@ -170,7 +170,7 @@ record S3Store(S3Client client, String bucket, String prefix) implements BackupS
         } catch (AwsServiceException e) {
             String code = Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "no code");
             String remedy = WANTS_VIRTUAL_HOST.contains(code)
-                    ? "this store wants the bucket in the host name: set " + S3Provider.ADDRESSING + "=virtual"
+                    ? "this store needs the bucket in the host name: set " + S3Provider.ADDRESSING + "=virtual"
                     : remedy(e.statusCode());
             throw new IOException("%s (HTTP %d, %s): %s".formatted(failed, e.statusCode(), code, remedy), e);
         } catch (SdkException | UncheckedIOException e) {
@@ -189,7 +189,7 @@ record S3Store(S3Client client, String bucket, String prefix) implements BackupS
     private static String remedy(int status) {
         return switch (status) {
             case 401, 403 -> "check the credentials, their rights on the bucket, and this machine's clock";
-            case 404 -> "make the bucket, or check its name, AWS_ENDPOINT_URL and " + S3Provider.ADDRESSING;
+            case 404 -> "create the bucket, or check its name, AWS_ENDPOINT_URL and " + S3Provider.ADDRESSING;
             case 301, 307, 400 -> "check AWS_REGION and AWS_ENDPOINT_URL";
             default -> "check the store, and run the command again";
         };

@@ -16,7 +16,7 @@ public final class ShareAddresses {
     public static String queue(String text) {
         if (!text.matches("(?s)[^/:]+/.+")) {
             throw mistake(
-                    "'" + text + "' is no address of the tenant's own queue: write GROUP/QUEUE, without a tenant");
+                    "'" + text + "' is not an address of the tenant's own queue: write GROUP/QUEUE, without a tenant");
         }
         String address = Addresses.mapped(text);
         refuse(QueueAddress.problem(address));
@@ -26,8 +26,9 @@ public final class ShareAddresses {
     /** Returns the valid {@code OWNER:GROUP/QUEUE} of an offered stream. */
     public static String source(String text) {
         if (!text.matches("(?s)[^/:]+:[^/:]+/.+")) {
-            throw mistake("'" + text + "' is no address of an offered stream: write OWNER:GROUP/QUEUE, as"
-                    + " `sluice share list` shows it");
+            throw mistake(
+                    "'" + text + "' is not an address of an offered stream: write OWNER:GROUP/QUEUE, as `sluice share"
+                            + " list` shows it");
         }
         String[] parts = text.split(":", 2);
         return tenant(parts[0]) + ":" + queue(parts[1]);

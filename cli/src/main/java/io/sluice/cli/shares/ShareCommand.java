@@ -35,8 +35,8 @@ public final class ShareCommand extends CommandGroup {
             @Option(
                             names = "--filter",
                             paramLabel = "FILTER",
-                            description = "offer only the messages whose keys match, such as 'orders.*.paid'"
-                                    + " (default: '#', all messages)")
+                            description = "offer only the messages whose message keys match, such as"
+                                    + " 'orders.*.paid' (default: '#', all messages)")
                     @Nullable
                     String filter,
             @Option(

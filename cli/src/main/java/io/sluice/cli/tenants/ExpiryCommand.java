@@ -92,7 +92,7 @@ public final class ExpiryCommand extends CommandGroup {
                 JsonNode report = request.apply(AdminApi.path("tenants", name, "expiry") + action + query);
                 report.path("queues").forEach(row -> rows.add(((ObjectNode) row).put("tenant", name)));
                 if (!report.path("complete").asBoolean()) {
-                    admin.say("A shard did not answer, so queues of " + name + " may be missing here.");
+                    admin.say("A shard did not respond, so queues of " + name + " may be missing here.");
                 }
             }
             return rows;

@@ -55,7 +55,7 @@ final class LimitTables {
                     .put("name", "heap." + use.getKey())
                     .put("limit", "-")
                     .put("used", use.getValue().asLong())
-                    .put("remark", roomBytes > 0 ? ", room for " + roomBytes : ", more is refused");
+                    .put("remark", roomBytes > 0 ? ", capacity for " + roomBytes : ", more is rejected");
         });
     }
 
@@ -116,7 +116,7 @@ final class LimitTables {
             return tokens + " may pass at once";
         }
         long perSecond = Math.max(1, row.path("limit").path("rate").asLong());
-        return "held back: " + -tokens + " over the rate, caught up in "
+        return "throttled: " + -tokens + " over the rate, caught up in "
                 + Figures.duration(1_000 * -tokens / perSecond);
     }
 }

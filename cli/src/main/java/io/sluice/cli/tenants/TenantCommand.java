@@ -324,7 +324,8 @@ public final class TenantCommand extends CommandGroup {
         private static void addSecret(ObjectNode body, String option, String pair, BinaryOperator<String> read) {
             String[] parts = pair.split("=", 2);
             if (parts.length < 2) {
-                throw CliException.usage(option + ": write the name of the key, = and the name of its secret's source");
+                throw CliException.usage(
+                        option + ": write the name of the API key, = and the name of its secret's source");
             }
             String name = parts[0];
             for (JsonNode key : body.path("keys")) {
@@ -336,7 +337,7 @@ public final class TenantCommand extends CommandGroup {
                 }
             }
             throw CliException.usage(
-                    option + ": a secret is given for a key that is not named: add --key NAME=PERMISSION");
+                    option + ": a secret is given for an API key that is not named: add --key NAME=PERMISSION");
         }
 
         private void addQueues(ObjectNode body) {

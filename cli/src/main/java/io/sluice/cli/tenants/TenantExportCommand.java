@@ -52,7 +52,7 @@ final class TenantExportCommand implements Runnable {
         }
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
-            throw new CliException(folder + " is no folder that you can write to: name another file");
+            throw new CliException(folder + " is not a directory that you can write to: name another file");
         }
         try {
             // Only its owner can read it.
@@ -62,7 +62,7 @@ final class TenantExportCommand implements Runnable {
             Files.move(partial, file);
             admin.done(summary, ArchiveProgress.describe("exported", summary));
         } catch (IOException e) {
-            throw new CliException("the export broke off (" + e.getMessage() + "), and " + file
+            throw new CliException("the export was interrupted (" + e.getMessage() + "), and " + file
                     + " was not written: look at the node's log, and export again");
         }
     }
@@ -74,7 +74,7 @@ final class TenantExportCommand implements Runnable {
                 FileChannel out = FileChannel.open(partial, StandardOpenOption.WRITE)) {
             JsonNode summary = AdminApi.JSON.readTree(response.headers()
                     .firstValue("Sluice-Summary")
-                    .orElseThrow(() -> new IOException("the answer is no archive")));
+                    .orElseThrow(() -> new IOException("the response is not an archive")));
             new ArchiveProgress(body, line, "exporting", summary.path("bytes").asLong())
                     .transferTo(Channels.newOutputStream(out));
             out.force(true);

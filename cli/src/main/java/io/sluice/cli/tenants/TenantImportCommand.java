@@ -51,7 +51,7 @@ final class TenantImportCommand implements Runnable {
     @Override
     public void run() {
         if (!Files.isRegularFile(file)) {
-            throw new CliException(file + " is no file: name one that `tenant export` wrote");
+            throw new CliException(file + " is not a file: name an archive that `tenant export` wrote");
         }
         JsonNode checked = upload(true);
         JsonNode summary = dryRun ? checked : upload(false);

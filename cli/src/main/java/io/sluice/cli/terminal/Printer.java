@@ -46,7 +46,7 @@ public final class Printer {
             lines.add(plain((drops ? "! " : "  ")
                     + each.path("what").asText()
                     + (each.has("wayBack")
-                            ? "; way back: " + each.path("wayBack").asText()
+                            ? "; to undo: " + each.path("wayBack").asText()
                             : none)));
         }
         answer.path("inUse")

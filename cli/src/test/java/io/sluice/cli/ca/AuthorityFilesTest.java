@@ -114,7 +114,7 @@ final class AuthorityFilesTest {
                 new AuthorityFiles(folder.resolve("other")).init("Other CA").key();
         Files.copy(foreign, folder.resolve("ca.key"), StandardCopyOption.REPLACE_EXISTING);
         assertThatThrownBy(() -> files.issue(N1, YEAR, false))
-                .hasMessageContaining("is not the key of")
+                .hasMessageContaining("is not the private key of")
                 .hasMessageContaining("ca.pem");
         assertThat(folder.resolve("n1.pem")).doesNotExist();
     }

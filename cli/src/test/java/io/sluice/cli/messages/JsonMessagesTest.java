@@ -34,7 +34,7 @@ class JsonMessagesTest {
                 "{\"body\":\"a\"}{\"body\":\"b\"} | a second value begins at byte 13",
                 "{\"body\":\"a\",\"body\":\"b\"} | Duplicate field 'body'",
                 "{\"body\":\"a\",\"priority\":4294967297} | priority: must be 0 to 9",
-                "{\"body\":\"\\ud800\"} | body: holds half of a surrogate pair",
+                "{\"body\":\"\\ud800\"} | body: contains half of a surrogate pair",
                 "7                             | not a JSON object",
                 "[                             | give one object on each line",
                 "{\"key\":\"k\"}               | give one of body and bodyBase64",

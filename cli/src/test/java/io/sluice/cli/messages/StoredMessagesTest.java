@@ -15,8 +15,8 @@ class StoredMessagesTest {
     @Test
     void saysWhereToGoOn() {
         assertThat(describe(0)).isEqualTo("nothing is stored");
-        assertThat(describe(0, 2, 1, 3)).isEqualTo("the first 3 are stored; --skip 3 goes on from there");
-        assertThat(describe(7, 8, 9)).isEqualTo("messages 8-9 are stored; --skip 9 goes on from there");
+        assertThat(describe(0, 2, 1, 3)).isEqualTo("the first 3 are stored; --skip 3 continues from there");
+        assertThat(describe(7, 8, 9)).isEqualTo("messages 8-9 are stored; --skip 9 continues from there");
     }
 
     @Test

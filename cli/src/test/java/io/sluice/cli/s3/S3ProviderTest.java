@@ -125,7 +125,7 @@ class S3ProviderTest {
 
         String said = new String(command.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertThat(said).contains("holds no complete backup");
+        assertThat(said).contains("contains no complete backup");
         assertThat(bucket.requests)
                 .last()
                 .asString()

@@ -25,8 +25,8 @@ class LimitTablesTest {
                 LIMIT         ALLOWED  NOW
                 queues        10       2 used
                 heap          800      900 used on node n2
-                heap.backlog  -        870 used, more is refused
-                heap.clients  -        30 used, room for 170
+                heap.backlog  -        870 used, more is rejected
+                heap.clients  -        30 used, capacity for 170
                 """);
     }
 }

@@ -24,7 +24,7 @@ export function partitionFinding({ status, hot, partitionFigures = [] }) {
   }
   return hot
     ? html`<section class="finding warning"><strong>One partition is hot.</strong> ${hot}
-        Look there for a frequent or a failing message key. More partitions do not divide one key.</section>`
+        Look there for a frequent or a failing message key. More partitions do not divide one message key.</section>`
     : nothing;
 }
 

@@ -179,7 +179,7 @@ function figures(tenant, address, queue, more = []) {
   const rare = {
     Delayed: queue.delayed, Failing: queue.failing, "Dead-lettered": queue.deadLettered, Refilling: queue.refilling,
     Retained: queue.retained, Dropped: Object.values(queue.dropped ?? {}).reduce((sum, one) => sum + one, 0),
-    Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting room": queue.awaitingRoom,
+    Forwarding: queue.forwarding, "Dead letters waiting": queue.deadLettering, "Awaiting capacity": queue.awaitingRoom,
     Aborted: queue.aborted, Scheduled: queue.scheduled, Prepared: queue.prepared, Parked: queue.parked,
   };
   const shown = [
@@ -193,7 +193,7 @@ function figures(tenant, address, queue, more = []) {
     ["Stored", bytes(queue.bytes)],
     ...Object.entries(rare).filter(([, value]) => value > 0).map(([text, value]) => [text, count(value)]),
     ...(queue.prepared > 0 ? [["Oldest prepared", duration(queue.oldestPreparedAgeMs)]] : []),
-    ...(queue.heldBy ? [["Beyond retention", bytes(queue.heldBytes)], ["Held by", queue.heldBy]] : []),
+    ...(queue.heldBy ? [["Beyond retention", bytes(queue.heldBytes)], ["Retained for", queue.heldBy]] : []),
     ...more,
   ];
   return html`<dl class="figures">${shown.map(([text, value]) => html`

@@ -119,6 +119,6 @@ public final class ArchiveReader {
     /** The error for a problem in the last record, with its place. */
     public IOException damaged(String problem) {
         return new IOException(
-                "the archive is damaged in the record at byte " + recordStart + ": " + problem + "; make it again");
+                "the archive is damaged in the record at byte " + recordStart + ": " + problem + "; export it again");
     }
 }

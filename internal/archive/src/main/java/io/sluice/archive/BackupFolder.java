@@ -57,8 +57,8 @@ public final class BackupFolder {
         Optional<String> foreign =
                 names.stream().filter(name -> !name.matches(OF_SYSTEM)).findFirst();
         if (foreign.isPresent() && !names.contains(MARKER) && ids().isEmpty()) {
-            throw new IOException(location() + " holds something other than backups (" + foreign.get()
-                    + "): name a new or an empty folder");
+            throw new IOException(location() + " contains something other than backups (" + foreign.get()
+                    + "): name a new or an empty directory");
         }
         lock = store.lock();
         return lock;
@@ -87,7 +87,7 @@ public final class BackupFolder {
         List<String> ids = ids();
         if (ids.isEmpty()) {
             throw new IOException(
-                    location() + " holds no complete backup: name the folder that `sluice backup` wrote to");
+                    location() + " contains no complete backup: name the directory that `sluice backup` wrote to");
         }
         return ids;
     }
@@ -97,12 +97,13 @@ public final class BackupFolder {
         List<String> ids = requireIds();
         if (id != null && !ids.contains(id)) {
             throw new IOException(
-                    location() + " has no backup '" + id + "': `sluice backup DIR --list` shows those it has");
+                    location() + " has no backup '" + id + "': `sluice backup DIR --list` lists its backups");
         }
         String newest = ids.get(ids.size() - 1);
         if (id == null && !newest.equals(BackupIds.newestInService(ids))) {
             throw new IOException("the newest backup in " + location()
-                    + " is of a restored copy that ran beside its original: give --id " + BackupIds.newestInService(ids)
+                    + " belongs to a restored copy that ran beside its original: give --id "
+                    + BackupIds.newestInService(ids)
                     + " for the original, or --id " + newest + " for the copy");
         }
         return id == null ? newest : id;
@@ -203,7 +204,7 @@ public final class BackupFolder {
 
     private IOException incomplete(String id) {
         return new IOException("files of backup " + id + " were deleted from " + location()
-                + " while it was taken, so it was given up: run it again");
+                + " while it was taken, so it was abandoned: run it again");
     }
 
     /** No store can refuse a request that arrives after its sender has lost the lock. */

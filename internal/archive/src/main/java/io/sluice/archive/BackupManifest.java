@@ -47,7 +47,7 @@ public record BackupManifest(String cluster, int format, long takenMs, List<Log>
     /** Names become paths, so none may lead out of its folder. */
     private static void require(String what, @Nullable String value, String pattern) {
         if (value == null || !value.matches(pattern)) {
-            throw new IllegalArgumentException("'" + value + "' is no valid " + what);
+            throw new IllegalArgumentException("'" + value + "' is not a valid " + what);
         }
     }
 
@@ -68,7 +68,7 @@ public record BackupManifest(String cluster, int format, long takenMs, List<Log>
         String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1);
         Matcher head = HEAD.matcher(text);
         if (!head.lookingAt()) {
-            throw new IOException(file + " is damaged in line 1, or is no manifest of a backup");
+            throw new IOException(file + " is damaged in line 1, or is not a backup manifest");
         }
         if (Integer.parseInt(head.group(1)) != LAYOUT) {
             throw new IOException(file + " has layout " + head.group(1) + ": use the release that wrote it");

@@ -56,7 +56,8 @@ public interface BackupStore extends Closeable {
                 return provider.open(location, environment);
             }
         }
-        throw new IOException(scheme + ":// is no place for backups: name a folder or s3://BUCKET/PREFIX");
+        throw new IOException(
+                scheme + ":// is not a supported location for backups: name a directory or s3://BUCKET/PREFIX");
     }
 
     /** A file as people name it; the store itself for the empty name. */

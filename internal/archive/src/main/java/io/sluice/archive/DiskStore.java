@@ -65,7 +65,7 @@ record DiskStore(Path path) implements BackupStore {
             throw new IOException(
                     "cannot write " + expected.bytes() + " bytes to " + path + " ("
                             + (e instanceof FileSystemException ? e : e.getMessage())
-                            + "): if it is full, make room with `sluice backup " + path + " --prune --keep N`",
+                            + "): if it is full, free space with `sluice backup " + path + " --prune --keep N`",
                     e);
         } finally {
             Files.deleteIfExists(draft);
@@ -94,7 +94,7 @@ record DiskStore(Path path) implements BackupStore {
     @Override
     public WriteLock lock() throws IOException {
         if (Files.isRegularFile(path)) {
-            throw new IOException(path + " holds something other than backups: name a new or an empty folder");
+            throw new IOException(path + " contains something other than backups: name a new or an empty directory");
         }
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path);

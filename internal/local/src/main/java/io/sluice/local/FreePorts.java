@@ -42,7 +42,7 @@ public final class FreePorts {
         List<Integer> ports = new ArrayList<>();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == COUNT) {
-                throw new BindException("fewer than %d ports from %d to %d are free; end processes that hold them"
+                throw new BindException("fewer than %d ports from %d to %d are free; stop the processes that use them"
                         .formatted(count, FIRST, FIRST + COUNT - 1));
             }
             int port = FIRST + next;

@@ -123,7 +123,7 @@ public final class SluiceExtension implements BeforeAllCallback, BeforeEachCallb
             context.getStore(NAMESPACE).put(tenant, tenant);
             return tenant;
         } catch (IOException e) {
-            throw new UncheckedIOException("no tenant could be made: " + e.getMessage(), e);
+            throw new UncheckedIOException("the tenant could not be created: " + e.getMessage(), e);
         }
     }
 }

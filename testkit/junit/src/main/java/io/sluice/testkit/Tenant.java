@@ -43,7 +43,8 @@ public final class Tenant implements ExtensionContext.Store.CloseableResource, A
     private static String keyIn(String response) throws IOException {
         Matcher found = KEY.matcher(response);
         if (!found.find()) {
-            throw new IOException("the node made no new key, since the tenant has it already: choose another name");
+            throw new IOException("the node created no API key, because the tenant already has one of that name: choose"
+                    + " another name");
         }
         return found.group(1);
     }

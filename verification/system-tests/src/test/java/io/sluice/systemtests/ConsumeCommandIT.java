@@ -148,7 +148,7 @@ class ConsumeCommandIT {
         run(consume("--count 2") + " > /dev/null");
         assertThat(linesUntilItEnds()).isEmpty();
         assertThat(command.exitValue()).isEqualTo(1);
-        assertThat(errors()).contains("returned as failed (delivery 1)");
+        assertThat(errors()).contains("was nacked (delivery 1)");
         awaitAllBack(1);
     }
 

@@ -79,7 +79,7 @@ class MigrateIT {
         assertThat(before).anyMatch(file -> file.contains("snapshot_"));
 
         interruptAMigration();
-        assertRefused(NodeProcess.up(fresh), "migration that is not finished");
+        assertRefused(NodeProcess.up(fresh), "belongs to an unfinished restore or migration");
         assertRefused(migrateHere(old), "was interrupted");
         fresh = dir.resolve("again");
         assertThat(migrate(old).out()).contains("Migrated 2 tenants", "./sluice up --data " + fresh);
@@ -98,7 +98,7 @@ class MigrateIT {
 
         assertRefused(migrateHere(old.resolve("n1")), "no majority: give the folders of all nodes");
         assertThat(fresh).isEmptyDirectory();
-        assertThat(migrateHere(old).out()).contains("a data folder for each node: n1, n2, n3");
+        assertThat(migrateHere(old).out()).contains("a data directory for each node: n1, n2, n3");
 
         try (LocalCluster today = TestCluster.start(3, fresh, TestCluster.LEADERS_STAY)) {
             today.kill(2);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ./sluice publish} over a rate and in pipes. */
 @Timeout(180)
 class PublishCommandIT {
-    private static final Pattern GOES_ON = Pattern.compile("--skip (\\d+) goes on from there");
+    private static final Pattern GOES_ON = Pattern.compile("--skip (\\d+) continues from there");
 
     @TempDir
     static Path dir;
@@ -50,7 +50,7 @@ class PublishCommandIT {
         Path input = lines(5_000);
         Process command = cli.start("exec " + Cli.command("publish orders/created < " + lines(100_000)));
         Eventually.holds(
-                () -> cli.errors().contains("held back by publish.messagesPerSecond = 50, "),
+                () -> cli.errors().contains("throttled by publish.messagesPerSecond = 50, "),
                 () -> "nothing says what holds it back");
         command.destroy();
         assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -73,13 +73,13 @@ class PublishCommandIT {
         Cli cli = onboard("raised", new JsonObject().put("publish.messagesPerSecond", 2));
         Process command = cli.start("exec " + Cli.command("publish orders/created < " + lines(150)));
         Eventually.holds(
-                () -> cli.errors().contains("held back by publish.messagesPerSecond = 2, "),
+                () -> cli.errors().contains("throttled by publish.messagesPerSecond = 2, "),
                 () -> "nothing says what holds it back");
 
         node.local().admin("PATCH", "/v1/tenants/raised", "{\"limits\":{\"publish.messagesPerSecond\":25}}");
 
         assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(cli.errors()).contains("held back by publish.messagesPerSecond = 25, ", "published 150");
+        assertThat(cli.errors()).contains("throttled by publish.messagesPerSecond = 25, ", "published 150");
     }
 
     @Test

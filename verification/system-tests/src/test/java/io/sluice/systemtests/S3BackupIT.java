@@ -95,7 +95,7 @@ class S3BackupIT {
     }
 
     private void namesWhatIsWrong() {
-        assertThat(backup(1, "s3://missing/x")).contains("s3://missing/x", "make the bucket");
+        assertThat(backup(1, "s3://missing/x")).contains("s3://missing/x", "create the bucket");
         assertThat(backup(1, "s3://vault")).contains("other than backups");
         assertThat(backup(1, "s3://key:hush@vault/x"))
                 .contains("s3://BUCKET/PREFIX")
@@ -121,7 +121,7 @@ class S3BackupIT {
         assertThat(backup(0, "s3://locked")).doesNotContain("warning");
         assertThat(backup(0, "s3://locked")).contains("object lock", "--full").doesNotContain("versions");
         assertThat(backup(0, "s3://locked", "--full", "--keep=1"))
-                .contains("frees no room", "noncurrent")
+                .contains("frees no space", "noncurrent")
                 .doesNotContain("object lock");
         backup(0, "s3://locked", "--verify");
     }

@@ -115,7 +115,7 @@ class ShareCommandsIT {
 
         assertThat(apply(owner, 1, OWNER + OFFERS.replace("filter", "filtr"), ""))
                 .contains("no field 'filtr'");
-        assertThat(apply(owner, 1, OWNER + OFFERS.replace("a.*", "null"), "")).contains("filter needs a text");
+        assertThat(apply(owner, 1, OWNER + OFFERS.replace("a.*", "null"), "")).contains("filter must be a string");
         assertThat(apply(owner, 1, OWNER + OFFERS.replace("a.*", "a.#.b"), "")).contains("last word");
         assertThat(apply(owner, 1, OWNER + "offers:\n- filter: #\n", "")).contains("# begins a comment");
         assertThat(apply(owner, 1, OWNER + "offers:\n", "")).contains("write [] for none");

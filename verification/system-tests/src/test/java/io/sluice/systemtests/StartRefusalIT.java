@@ -33,7 +33,7 @@ class StartRefusalIT {
     @Test
     void refusesADataFolderThatAnotherNodeHolds() throws Exception {
         assertRefused(
-                NodeLauncher.CHILD, spec(running.local().data(), List.of()), "another node runs on the data folder");
+                NodeLauncher.CHILD, spec(running.local().data(), List.of()), "another node runs on the data directory");
         assertThat(running.local().admin("GET", "/v1/tenants", "")).contains("{");
     }
 
@@ -45,7 +45,7 @@ class StartRefusalIT {
                 dir.resolve("other"),
                 List.of("--tcp-port", taken, "--cluster-name", "other"),
                 "gateway.tcpPort " + taken,
-                "in use; end the process that has the port");
+                "in use; stop the process that uses the port");
     }
 
     @Test

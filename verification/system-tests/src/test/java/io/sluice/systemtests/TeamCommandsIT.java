@@ -83,7 +83,7 @@ class TeamCommandsIT {
             run(team, 0, words);
         }
         assertThat(run(team, 1, apply("shop", "plan: unlimited"))).contains("only the operator");
-        assertThat(run(team, 1, apply("other", ""))).contains("the key is that of tenant shop");
+        assertThat(run(team, 1, apply("other", ""))).contains("the API key belongs to tenant shop");
     }
 
     @Test
@@ -115,7 +115,7 @@ class TeamCommandsIT {
         String policy = "groups: [{name: g, policies: [{name: p, pattern: dead, definition: {message-ttl: 1}}]}]";
         assertThat(run(team, 1, apply("mail", policy) + " --keep-messages")).contains("drop messages", "g/dead");
         assertThat(run(team, 0, slip))
-                .contains("+ mail: queue g/ordres", "way back: sluice queue undelete mail g/orders");
+                .contains("+ mail: queue g/ordres", "to undo: sluice queue undelete mail g/orders");
         TestNode.awaitInForce(node.local(), "mail");
         assertThat(run(team, 0, apply("mail", QUEUES) + " --dry-run")).contains("`sluice queue undelete mail g/dead`");
         run(team, 0, "queue undelete g/dead");

@@ -133,7 +133,7 @@ class UndeleteIT {
         assertThat(run("consume g/q --subscription old --count 3")).contains("consumed 3");
         Eventually.passes(() -> assertThat(admin("GET", "/audit", "").encode()).contains("undelete subscription"));
 
-        assertThat(run("queue delete g/q --subscription old --purge --yes")).doesNotContain("way back");
+        assertThat(run("queue delete g/q --subscription old --purge --yes")).doesNotContain("to undo");
         String id = admin("DELETE", QUEUE + "/subscriptions/s", "")
                 .getJsonObject("kept")
                 .getString("id");
@@ -145,7 +145,7 @@ class UndeleteIT {
     void aQueueReturnsBesideItsSuccessorAfterAMoveAnExportAndACrash() throws Exception {
         fill("{}", Message.of("old"));
         assertThat(run("queue delete g/q --dry-run")).contains("! g/q: is deleted with 3 messages");
-        assertThat(run("queue delete g/q --yes")).contains("way back: sluice queue undelete " + shop.name() + " g/q");
+        assertThat(run("queue delete g/q --yes")).contains("to undo: sluice queue undelete " + shop.name() + " g/q");
         fill("{}", Message.of("new"));
         TestNode.move(
                 node.local(),
@@ -376,10 +376,10 @@ class UndeleteIT {
         String apply = "apply --prune --confine -f " + file;
 
         Files.writeString(file, text.formatted("wroker"));
-        assertThat(run(apply)).contains("way back: sluice key undelete " + shop.name() + " worker");
+        assertThat(run(apply)).contains("to undo: sluice key undelete " + shop.name() + " worker");
         assertThat(run("deleted list")).containsPattern("key +worker");
         Files.writeString(file, text.formatted("worker"));
-        assertThat(run(apply)).contains("key worker is made anew, with another secret");
+        assertThat(run(apply)).contains("key worker is recreated, with another secret");
         assertThat(runWith(secret, "key list")).contains("not right");
 
         assertThat(runWith(weak, "key undelete worker --replace")).contains("does not have itself");
@@ -517,8 +517,8 @@ class UndeleteIT {
             assertThat(run("local-queue delete amqp/a@host --keep 1d")).contains("cannot be kept");
             publish(channel);
 
-            assertThat(run("local-queue delete amqp/a@host --dry-run")).contains("1 message; way back");
-            assertThat(run("queue delete amqp/a@host --keep 1d --yes")).contains("1 message; way back");
+            assertThat(run("local-queue delete amqp/a@host --dry-run")).contains("1 message; to undo");
+            assertThat(run("queue delete amqp/a@host --keep 1d --yes")).contains("1 message; to undo");
             publish(channel);
             assertThat(run("queue undelete amqp/a@host")).contains("messages: 1");
 

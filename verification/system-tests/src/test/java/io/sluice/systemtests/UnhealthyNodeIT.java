@@ -203,7 +203,7 @@ class UnhealthyNodeIT {
             load.finish("fsync hangs");
             Eventually.holds(() -> !cluster.node(leader).alive(), () -> "the stalled node does not end");
             assertThat(Files.readString(cluster.node(leader).logFile()))
-                    .contains("clients are asked to try other nodes", "outlasted node.maxStallMs");
+                    .contains("clients are asked to try other nodes", "lasted longer than node.maxStallMs");
         }
     }
 

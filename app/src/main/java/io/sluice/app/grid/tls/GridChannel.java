@@ -154,7 +154,7 @@ final class GridChannel {
                 failed.wrap(ByteBuffer.allocate(0), alert);
                 channel.socket().getChannel().write(alert.flip());
             } catch (IOException gone) {
-                close("the peer has gone");
+                close("the peer has disconnected");
             }
         }
     }

@@ -98,7 +98,7 @@ public final class GridTls implements AutoCloseable {
             if (each.isClosed()) {
                 open.remove(each);
             } else if (each.isPlain() && !tls.allowsPlainGrid()) {
-                each.close("the grid requires TLS from now on");
+                each.close("Hazelcast requires TLS from now on");
             } else if (each.hasExpiredPeer()) {
                 // As a member that only some nodes can reach, it would keep a node that restarts from joining.
                 each.refuse("its certificate has expired");

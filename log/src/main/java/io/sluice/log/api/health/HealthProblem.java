@@ -14,9 +14,13 @@ public enum HealthProblem {
     NO_LEADER(true, 1_250, 0, "the node reaches no leader now"),
     /** Is confirmed later than {@link #LINK_CUT}, so that the leadership can move before clients have to. */
     LEADER_UNREACHABLE(true, 5_000, 0, "the node does not reach a leader that other nodes reach"),
-    CONTROL_STALE(true, 0, 0, "the control shard's leader was not heard of for 5 s, or its changes do not arrive"),
+    CONTROL_STALE(
+            true,
+            0,
+            0,
+            "the node has had no contact with the control shard's leader for 5 s, or its changes do not" + " arrive"),
     DISK_SLOW(false, 6_000, 5_000, "reads or writes of the disk keep taking more than 1 s"),
-    DISK_SHORT(false, 2_000, 5_000, "the disk has less room than its reserve"),
+    DISK_SHORT(false, 2_000, 5_000, "the disk has less free space than its reserve"),
     LINK_CUT(false, 3_000, 5_000, "the Raft port or the bus port is blocked to or from");
 
     final long confirmMs;

@@ -18,7 +18,7 @@ final class NodeLogs {
     private static final Pattern VARYING = Pattern.compile("[0-9a-f]*[0-9][0-9a-f]*");
     /** A disk that is full, fails or hangs ends the node, which says so. */
     private static final Pattern EXPECTED =
-            Pattern.compile("No space left on device|made by chaos|has outlasted node.maxStallMs");
+            Pattern.compile("No space left on device|made by chaos|has lasted longer than node.maxStallMs");
 
     private static final Pattern LINE = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT\\S+ [A-Z]+ .*");
     private static final Pattern THROWN = Pattern.compile("^[\\w.$]+(Exception|Error)\\b.*");
