@@ -20,7 +20,7 @@ class RebuildOptionsTest {
                 "a b --replicas 0|1 to 7",
                 "a b --secret|needs a value",
                 "a b --secret c --new-secret|either",
-                "a b --accept-loss|no option"
+                "a b --accept-loss|neither a directory nor an option"
             })
     void namesTheMistake(String line, String text) {
         assertThatThrownBy(() -> RebuildOptions.parse("restore", List.of(line.split(" "))))

@@ -93,7 +93,8 @@ class BackupFolderTest {
         assertThatThrownBy(() -> folder.add(part((byte) 1), out -> out.write(2)))
                 .hasMessageContaining("checksum");
         assertThatThrownBy(() -> folder.choose(null)).hasMessageContaining("no complete backup");
-        assertThatThrownBy(() -> new Part("state/../../x", 1, "0".repeat(64))).hasMessageContaining("no valid file");
+        assertThatThrownBy(() -> new Part("state/../../x", 1, "0".repeat(64)))
+                .hasMessageContaining("is not a valid file");
         Files.createFile(dir.resolve("objects/letter.txt"));
         assertThatThrownBy(new BackupFolder(dir.resolve("objects"))::lock).hasMessageContaining("other than backups");
     }
