@@ -6,17 +6,17 @@ import io.sluice.app.offline.RebuildOptions;
 import io.sluice.app.offline.RecoverCommand;
 import io.sluice.app.offline.RestoreCommand;
 import io.sluice.app.offline.VerifyCommand;
-import io.sluice.app.process.Hangup;
 import io.sluice.app.process.LogOutput;
 import io.sluice.app.process.ParentWatch;
-import io.sluice.app.start.Lost;
+import io.sluice.app.process.SighupHandler;
+import io.sluice.app.start.DeclaredLoss;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.ConfigException;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.ConfigPrinter;
 import io.sluice.config.LoadedConfig;
 import io.sluice.config.MisspeltVariables;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.Variables;
 import io.sluice.log.api.NameResolution;
 import io.sluice.protocol.ReleaseVersion;
@@ -49,7 +49,7 @@ public final class Main {
 
     /** Where {@code up} runs its node. */
     interface Host {
-        Node start(LoadedConfig loaded, Lost lost) throws StartRefused;
+        Node start(LoadedConfig loaded, DeclaredLoss lost) throws StartRefused;
     }
 
     Main(PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -131,8 +131,8 @@ public final class Main {
         }
         if (starts(args, "up")) {
             List<String> flags = new ArrayList<>(args.subList(1, args.size()));
-            Lost lost = new Lost(flags.remove("--replace"), flags.remove("--new-secret"));
-            Resources resources = new Resources(
+            DeclaredLoss lost = new DeclaredLoss(flags.remove("--replace"), flags.remove("--new-secret"));
+            ProcessResources resources = new ProcessResources(
                     Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), maxOpenFiles());
             out.println(host.start(load(flags, resources), lost).readyLine());
             out.flush();
@@ -175,18 +175,18 @@ public final class Main {
         return DONE;
     }
 
-    private static Node startAsProcess(LoadedConfig loaded, Lost lost) throws StartRefused {
+    private static Node startAsProcess(LoadedConfig loaded, DeclaredLoss lost) throws StartRefused {
         ParentWatch.start();
         LogOutput.apply(loaded.config().logging());
-        Hangup.runs(() -> {});
+        SighupHandler.install(() -> {});
         Node node = Node.start(loaded, lost);
-        Hangup.runs(node::reload);
+        SighupHandler.install(node::reload);
         Shutdown.onSignal(node);
         ThreadPriorities.apply();
         return node;
     }
 
-    private LoadedConfig load(List<String> args, Resources resources) throws ConfigException {
+    private LoadedConfig load(List<String> args, ProcessResources resources) throws ConfigException {
         List<String> flags = new ArrayList<>(args);
         String named = environment.getOrDefault("SLUICE_CONFIG", "");
         @Nullable String file = named.isEmpty() ? null : named;
@@ -212,9 +212,9 @@ public final class Main {
         }
     }
 
-    private Resources resourcesOfANode() {
+    private ProcessResources resourcesOfANode() {
         long heapBytes = heapOfANode();
-        return new Resources(heapBytes, heapBytes, maxOpenFiles());
+        return new ProcessResources(heapBytes, heapBytes, maxOpenFiles());
     }
 
     /** What the launcher would give a node; this process may have less. */

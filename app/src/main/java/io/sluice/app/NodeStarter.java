@@ -1,12 +1,12 @@
 package io.sluice.app;
 
-import io.sluice.app.cluster.ClusterEntry;
+import io.sluice.app.cluster.ClusterJoin;
+import io.sluice.app.cluster.ClusterMapApplier;
 import io.sluice.app.cluster.ClusterOverview;
 import io.sluice.app.cluster.ClusterSecurity;
 import io.sluice.app.cluster.LeaderBalance;
 import io.sluice.app.cluster.MemberDriver;
 import io.sluice.app.cluster.Membership;
-import io.sluice.app.cluster.ShardFollower;
 import io.sluice.app.folder.ClusterSecret;
 import io.sluice.app.folder.DataFolder;
 import io.sluice.app.folder.FirstStart;
@@ -19,15 +19,15 @@ import io.sluice.app.operator.AdminTokenSource;
 import io.sluice.app.operator.OperatorListener;
 import io.sluice.app.operator.OperatorRoutes;
 import io.sluice.app.operator.OtlpSpans;
-import io.sluice.app.report.CatchUp;
+import io.sluice.app.report.CatchUpCheck;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.LoadMeter;
 import io.sluice.app.start.AdapterPorts;
 import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.app.start.ClosingStack;
+import io.sluice.app.start.DeclaredLoss;
 import io.sluice.app.start.Endpoints;
-import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
 import io.sluice.app.start.StartStep;
@@ -93,24 +93,24 @@ final class NodeStarter {
     private final LoadedConfig loaded;
     private final SluiceConfig config;
     private final Membership membership;
-    private final Lost lost;
+    private final DeclaredLoss lost;
     private final Shutdown shutdown;
     private final AdminDescriptionCache description;
-    private final ClusterEntry entry;
+    private final ClusterJoin entry;
     private final ClosingStack parts = new ClosingStack();
     private final Readiness readiness = new Readiness();
     private final AtomicBoolean listening = new AtomicBoolean();
     private final ClusterClock clock =
             new ClusterClock(System::currentTimeMillis, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
-    NodeStarter(LoadedConfig loaded, Lost lost, Shutdown shutdown, AdminDescriptionCache description) {
+    NodeStarter(LoadedConfig loaded, DeclaredLoss lost, Shutdown shutdown, AdminDescriptionCache description) {
         this.loaded = loaded;
         this.lost = lost;
         this.shutdown = shutdown;
         this.description = description;
         this.config = loaded.config();
         this.membership = Membership.of(config);
-        this.entry = new ClusterEntry(config, membership, lost, clock, parts);
+        this.entry = new ClusterJoin(config, membership, lost, clock, parts);
     }
 
     Node start() throws StartRefused {
@@ -152,8 +152,9 @@ final class NodeStarter {
         ClusterMap map = entry.enterCluster(vertx, tenants, cluster, data, logs);
         security.entered();
         SecretIdsFile.store(keys.ids(), data.path());
-        TenantLink link = link(tenants, meters);
-        ShardFollower placed = new ShardFollower(data.path(), config.node().id(), logs);
+        ShardTenantLookup link = link(tenants, meters);
+        ClusterMapApplier placed =
+                new ClusterMapApplier(data.path(), config.node().id(), logs);
         placed.follow(map);
         QueueGroups groups = startGroups(shardsIn(vertx, logs, meters, link, identity(map, data), placed), data, link);
         requireShards(groups, tenants, reports.last(), logs);
@@ -211,8 +212,9 @@ final class NodeStarter {
         return logs;
     }
 
-    private TenantLink link(TenantManager tenants, ReadableMeters meters) {
-        return new TenantLink(meters, tenants.directory(), tenants.admission(), tenants.storageKeys(), listening::get);
+    private ShardTenantLookup link(TenantManager tenants, ReadableMeters meters) {
+        return new ShardTenantLookup(
+                meters, tenants.directory(), tenants.admission(), tenants.storageKeys(), listening::get);
     }
 
     private HeapAccount heap() {
@@ -316,9 +318,9 @@ final class NodeStarter {
             Vertx vertx,
             LogNode logs,
             ReadableMeters meters,
-            TenantLink link,
+            ShardTenantLookup link,
             NodeIdentity identity,
-            ShardFollower placed) {
+            ClusterMapApplier placed) {
         return new QueueGroupsEnvironment(
                 vertx,
                 logs,
@@ -331,7 +333,7 @@ final class NodeStarter {
                 placed.placement());
     }
 
-    private QueueGroups startGroups(QueueGroupsEnvironment needed, DataFolder data, TenantLink link)
+    private QueueGroups startGroups(QueueGroupsEnvironment needed, DataFolder data, ShardTenantLookup link)
             throws IOException {
         QueueGroupsEnvironment environment = needed.withAllowedVersion(data::allowed)
                 .withClock(clock)
@@ -357,7 +359,7 @@ final class NodeStarter {
     private void requireShards(QueueGroups groups, TenantManager tenants, LastReports reports, LogNode logs) {
         readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
         Set<String> opened = groups.shards().stream().map(ShardStatus::name).collect(Collectors.toSet());
-        CatchUp catchUp = new CatchUp(reports, opened, System::nanoTime);
+        CatchUpCheck catchUp = new CatchUpCheck(reports, opened, System::nanoTime);
         readiness.require(
                 "a replica is still catching up with its leader",
                 () -> catchUp.isDone(groups.shards(), tenants.clusterMap().unsettled()));

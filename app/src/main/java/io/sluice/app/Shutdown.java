@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a node ends: in order on SIGTERM and SIGINT, at once when the log can't keep its promises. */
+/** Stops the node's process: cleanly on SIGTERM and SIGINT, and at once if a log fails or the node was removed. */
 final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
@@ -20,7 +20,10 @@ final class Shutdown {
         this.halt = halt;
     }
 
-    /** From now on the JVM's end closes the node first; a node closed in order is exit code 0 whatever the signal. */
+    /**
+     * Registers a shutdown hook that closes the node. The exit code is 0 if the node closes cleanly, whatever the
+     * signal.
+     */
     static void onSignal(Node node) {
         Thread hook = new Thread(
                 () -> {
@@ -36,7 +39,7 @@ final class Shutdown {
         halt.run();
     }
 
-    /** Ends the process: the others hold what this node had. */
+    /** Stops the process of a node that was removed from its cluster. The other nodes have its data. */
     void removed(String why) {
         try {
             LOG.warn(
@@ -50,7 +53,10 @@ final class Shutdown {
         }
     }
 
-    /** As {@link #fatal}. A replica that differs also marks its folder, since a restart may not find that again. */
+    /**
+     * Returns a handler that calls {@link #fatal}. If a replica has diverged, the handler first marks the data
+     * directory, because a restart may not detect the divergence again.
+     */
     FatalLogError onFatal(DataFolder data) {
         return (log, cause) -> {
             try {
@@ -65,7 +71,7 @@ final class Shutdown {
         };
     }
 
-    /** Ends the process without another confirm, read or write: what is on disk is what was promised. */
+    /** Stops the process without another confirm, read or write. Everything that was confirmed is already on disk. */
     void fatal(String log, Throwable cause) {
         try {
             LOG.error(

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class AdminTokenIT {
                 "SLUICE_ADMIN_PORT", String.valueOf(operators),
                 "SLUICE_ADMIN_SIGN_ON_AT_GATEWAY", "true");
         List<String> flags = List.of("--tcp-port=0", "--http-port=0", "--raft-port=0", "--log-shards=1");
-        node = Node.start(new ConfigLoader().load(null, environment, flags, Resources.ofHeap(512L << 20)));
+        node = Node.start(new ConfigLoader().load(null, environment, flags, ProcessResources.ofHeap(512L << 20)));
         JsonObject ready = new JsonObject(node.readyLine().substring("ready ".length()));
         clients = URI.create(ready.getString("http")).getPort();
     }

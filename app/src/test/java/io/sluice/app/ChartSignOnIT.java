@@ -7,7 +7,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.sluice.app.tls.TestCertificates;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -167,7 +167,7 @@ class ChartSignOnIT {
         environment.put("SLUICE_NODE_DATA", dir.resolve("data").toString());
         List<String> flags = new ArrayList<>(List.of(more));
         flags.addAll(List.of("--tcp-port=0", "--http-port=0", "--raft-port=0", "--admin-port=0", "--log-shards=1"));
-        Node node = Node.start(new ConfigLoader().load(null, environment, flags, Resources.ofHeap(512L << 20)));
+        Node node = Node.start(new ConfigLoader().load(null, environment, flags, ProcessResources.ofHeap(512L << 20)));
         clients = new JsonObject(node.readyLine().substring("ready ".length())).getString("http");
         return node;
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sluice.app.tls.TestCertificates;
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.LoadedConfig;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -103,7 +103,7 @@ class GatewayCertificateIT {
         // The JVM's first TLS handshake can take longer than the default on a busy machine.
         environment.put("SLUICE_GATEWAY_CONNECT_TIMEOUT_MS", "60s");
         List<String> ports = List.of("--tcp-port", "0", "--http-port", "0", "--raft-port", "0");
-        return new ConfigLoader().load(null, environment, ports, Resources.ofHeap(512L << 20));
+        return new ConfigLoader().load(null, environment, ports, ProcessResources.ofHeap(512L << 20));
     }
 
     private Instant expiryAt(int port) throws Exception {

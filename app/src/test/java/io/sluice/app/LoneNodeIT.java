@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sluice.config.ConfigLoader;
 import io.sluice.config.LoadedConfig;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +29,11 @@ class LoneNodeIT {
     void listensForClientsAndReplicationButHasNoEventBusOrGridForOthers(@TempDir Path dir) throws Exception {
         assumeTrue(OwnSockets.areKnown(), "skipped: no /proc/self/net on this system");
         LoadedConfig config = new ConfigLoader()
-                .load(null, Map.of("SLUICE_NODE_DATA", dir.toString()), FREE_PORTS, Resources.ofHeap(512L << 20));
+                .load(
+                        null,
+                        Map.of("SLUICE_NODE_DATA", dir.toString()),
+                        FREE_PORTS,
+                        ProcessResources.ofHeap(512L << 20));
         Set<String> before = OwnSockets.listening();
         Node node = Node.start(config);
         try {
@@ -44,7 +48,11 @@ class LoneNodeIT {
     @Test
     void leavesASnapshotOfTheControlLogWhenItStops(@TempDir Path dir) throws Exception {
         LoadedConfig config = new ConfigLoader()
-                .load(null, Map.of("SLUICE_NODE_DATA", dir.toString()), FREE_PORTS, Resources.ofHeap(512L << 20));
+                .load(
+                        null,
+                        Map.of("SLUICE_NODE_DATA", dir.toString()),
+                        FREE_PORTS,
+                        ProcessResources.ofHeap(512L << 20));
         Node node = Node.start(config);
         try {
             String url = new JsonObject(node.readyLine().substring("ready ".length())).getString("http");

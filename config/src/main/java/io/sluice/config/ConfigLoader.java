@@ -21,7 +21,7 @@ public final class ConfigLoader {
     private static final String DEFAULT = "default";
 
     private final Map<String, SettingSpec> specs = new LinkedHashMap<>();
-    private final Map<String, Raw> raws = new LinkedHashMap<>();
+    private final Map<String, RawValue> raws = new LinkedHashMap<>();
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
@@ -32,7 +32,7 @@ public final class ConfigLoader {
 
     private void declare(SettingSpec spec) {
         specs.put(spec.path(), spec);
-        raws.put(spec.path(), Raw.split(spec, spec.rule().value(), DEFAULT));
+        raws.put(spec.path(), RawValue.split(spec, spec.rule().value(), DEFAULT));
     }
 
     /**
@@ -43,7 +43,7 @@ public final class ConfigLoader {
      * @throws ConfigException that lists every mistake
      */
     public LoadedConfig load(
-            @Nullable Path file, Map<String, String> environment, List<String> flags, Resources resources)
+            @Nullable Path file, Map<String, String> environment, List<String> flags, ProcessResources resources)
             throws ConfigException {
         if (file != null) {
             new YamlSource(file, specs, raws, problems).read();
@@ -55,7 +55,7 @@ public final class ConfigLoader {
         dropIgnored();
         resources.chooseConnections(values, raws, warnings);
         SluiceConfig config = bind(SluiceConfig.class, "", values);
-        problems.addAll(new Relations(config, raws, resources).check());
+        problems.addAll(new CrossSettingChecks(config, raws, resources).check());
         refuseIfWrong();
         Map<String, String> sources = new LinkedHashMap<>();
         raws.forEach((path, raw) -> sources.put(path, raw.source()));
@@ -97,7 +97,7 @@ public final class ConfigLoader {
                 problems.add(new ConfigProblem(parts[0], "", ConfigProblem.FLAG, "needs a value"));
             } else {
                 String value = parts.length == 2 ? parts[1] : flags.get(i + 1);
-                raws.put(spec.path(), Raw.split(spec, value, "flag " + parts[0]));
+                raws.put(spec.path(), RawValue.split(spec, value, "flag " + parts[0]));
             }
             i += valueFollows ? 1 : 0;
         }
@@ -106,7 +106,7 @@ public final class ConfigLoader {
     private Map<String, Object> parseAll() {
         Map<String, Object> values = new LinkedHashMap<>();
         for (SettingSpec spec : specs.values()) {
-            Raw raw = Objects.requireNonNull(raws.get(spec.path()));
+            RawValue raw = Objects.requireNonNull(raws.get(spec.path()));
             ValueParser.Parsed parsed = ValueParser.parse(spec, raw);
             if (parsed.value() == null) {
                 String shown = spec.rule().secret() ? "***" : "\"" + raw.text() + "\"";

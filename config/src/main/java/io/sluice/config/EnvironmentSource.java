@@ -35,12 +35,15 @@ final class EnvironmentSource {
             Set.of("node.id", "node.data", "cluster.name", "cluster.holdFormatVersion", "log.shards", "log.replicas");
 
     private final Map<String, SettingSpec> byVariable = new LinkedHashMap<>();
-    private final Map<String, Raw> into;
+    private final Map<String, RawValue> into;
     private final List<ConfigProblem> problems;
     private final List<String> warnings;
 
     EnvironmentSource(
-            Iterable<SettingSpec> specs, Map<String, Raw> into, List<ConfigProblem> problems, List<String> warnings) {
+            Iterable<SettingSpec> specs,
+            Map<String, RawValue> into,
+            List<ConfigProblem> problems,
+            List<String> warnings) {
         this.warnings = warnings;
         specs.forEach(spec -> byVariable.put(spec.environmentVariable(), spec));
         this.into = into;
@@ -77,7 +80,7 @@ final class EnvironmentSource {
             problems.add(new ConfigProblem(spec.path(), '"' + value + '"', source, remedy));
             return;
         }
-        into.put(spec.path(), Raw.split(spec, value, source));
+        into.put(spec.path(), RawValue.split(spec, value, source));
     }
 
     private static boolean isOfOthers(String variable, String value) {

@@ -29,12 +29,12 @@ public record SluiceConfig(
 
     /** How many data shards fit such a heap with these settings. */
     public int mostShards(long heapBytes) {
-        return Relations.mostShards(this, heapBytes);
+        return CrossSettingChecks.mostShards(this, heapBytes);
     }
 
     /** The capacity of the {@link HeapAccount} of a node with this heap. */
     public long tenantHeapBytes(long heapBytes) {
-        return Relations.tenantHeapBytes(this, heapBytes);
+        return CrossSettingChecks.tenantHeapBytes(this, heapBytes);
     }
 
     /** Returns the settings of the clients' ports that may be off, by their paths, such as {@code mqtt.tlsPort}. */

@@ -22,7 +22,7 @@ final class ValueParser {
         }
     }
 
-    static Parsed parse(SettingSpec spec, Raw raw) {
+    static Parsed parse(SettingSpec spec, RawValue raw) {
         if (spec.isList()) {
             return list(spec, raw.values());
         }

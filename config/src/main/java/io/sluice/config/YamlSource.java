@@ -30,10 +30,10 @@ final class YamlSource {
 
     private final Path file;
     private final Map<String, SettingSpec> specs;
-    private final Map<String, Raw> into;
+    private final Map<String, RawValue> into;
     private final List<ConfigProblem> problems;
 
-    YamlSource(Path file, Map<String, SettingSpec> specs, Map<String, Raw> into, List<ConfigProblem> problems) {
+    YamlSource(Path file, Map<String, SettingSpec> specs, Map<String, RawValue> into, List<ConfigProblem> problems) {
         this.file = file;
         this.specs = specs;
         this.into = into;
@@ -108,14 +108,14 @@ final class YamlSource {
     private void value(SettingSpec spec, Node node) {
         String path = spec.path();
         if (isEmpty(node)) {
-            into.put(path, new Raw(spec.isList() ? List.of() : List.of(""), at(node)));
+            into.put(path, new RawValue(spec.isList() ? List.of() : List.of(""), at(node)));
         } else if (node instanceof ScalarNode scalar) {
-            into.put(path, Raw.split(spec, scalar.getValue(), at(node)));
+            into.put(path, RawValue.split(spec, scalar.getValue(), at(node)));
         } else if (node instanceof SequenceNode sequence
                 && sequence.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
             into.put(
                     path,
-                    new Raw(
+                    new RawValue(
                             sequence.getValue().stream()
                                     .map(item -> ((ScalarNode) item).getValue())
                                     .toList(),

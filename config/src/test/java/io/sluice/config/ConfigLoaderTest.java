@@ -211,7 +211,8 @@ class ConfigLoaderTest {
     }
 
     private static LoadedConfig withOpenFiles(long most, String... flags) throws ConfigException {
-        return new ConfigLoader().load(null, Map.of(), List.of(flags), new Resources(HEAP_BYTES, HEAP_BYTES, most));
+        return new ConfigLoader()
+                .load(null, Map.of(), List.of(flags), new ProcessResources(HEAP_BYTES, HEAP_BYTES, most));
     }
 
     @Test
@@ -244,7 +245,7 @@ class ConfigLoaderTest {
 
     @Test
     void defaultsFitAHeapOf320Megabytes() throws Exception {
-        Resources small = Resources.ofHeap(320L << 20);
+        ProcessResources small = ProcessResources.ofHeap(320L << 20);
         assertThat(new ConfigLoader().load(null, Map.of(), List.of(), small).config())
                 .isNotNull();
     }
@@ -255,7 +256,7 @@ class ConfigLoaderTest {
                 .hasMessageContaining("gateway.clientMemoryPercent")
                 .hasMessageContaining("half of it is 12MB")
                 .hasMessageContaining("gateway.maxFrameBytes = 16MB");
-        Resources littleDirect = new Resources(HEAP_BYTES, 64L << 20, Long.MAX_VALUE);
+        ProcessResources littleDirect = new ProcessResources(HEAP_BYTES, 64L << 20, Long.MAX_VALUE);
         ConfigException e = catchThrowableOfType(
                 ConfigException.class, () -> new ConfigLoader().load(null, Map.of(), List.of(), littleDirect));
         assertThat(e).hasMessageContaining("direct memory of 64MB").hasMessageContaining("MaxDirectMemorySize");
@@ -268,7 +269,7 @@ class ConfigLoaderTest {
         ConfigException e = catchThrowableOfType(
                 ConfigException.class,
                 () -> new ConfigLoader()
-                        .load(dir.resolve("none.yaml"), Map.of(), List.of(), Resources.ofHeap(HEAP_BYTES)));
+                        .load(dir.resolve("none.yaml"), Map.of(), List.of(), ProcessResources.ofHeap(HEAP_BYTES)));
         assertThat(e).hasMessageContaining("can't be read: there is no such file");
     }
 
@@ -323,7 +324,7 @@ class ConfigLoaderTest {
     private LoadedConfig load(String yaml, Map<String, String> environment, String... flags)
             throws ConfigException, IOException {
         Files.writeString(file(), yaml);
-        return new ConfigLoader().load(file(), environment, List.of(flags), Resources.ofHeap(HEAP_BYTES));
+        return new ConfigLoader().load(file(), environment, List.of(flags), ProcessResources.ofHeap(HEAP_BYTES));
     }
 
     private ConfigException refused(String yaml, Map<String, String> environment, String... flags) {

@@ -44,7 +44,7 @@ class ExampleConfigTest {
     private SluiceConfig load(String yaml) throws Exception {
         Path file = Files.writeString(dir.resolve("sluice.yaml"), yaml);
         return new ConfigLoader()
-                .load(file, Map.of(), List.of(), Resources.ofHeap(512 << 20))
+                .load(file, Map.of(), List.of(), ProcessResources.ofHeap(512 << 20))
                 .config();
     }
 }

@@ -126,6 +126,6 @@ class ManualConfigTest {
             Files.writeString(dir.resolve(file.group(1)), "");
         }
         Path file = Files.writeString(dir.resolve("sluice.yaml"), yaml.replace("/etc/sluice", dir.toString()));
-        return new ConfigLoader().load(file, Map.of(), List.of(), Resources.ofHeap(512 << 20));
+        return new ConfigLoader().load(file, Map.of(), List.of(), ProcessResources.ofHeap(512 << 20));
     }
 }

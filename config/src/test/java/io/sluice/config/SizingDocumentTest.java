@@ -38,7 +38,7 @@ class SizingDocumentTest {
     private SluiceConfig defaults() throws ConfigException, IOException {
         Path file = Files.writeString(dir.resolve("sluice.yaml"), "");
         return new ConfigLoader()
-                .load(file, Map.of(), List.of(), Resources.ofHeap(512 * MB))
+                .load(file, Map.of(), List.of(), ProcessResources.ofHeap(512 * MB))
                 .config();
     }
 

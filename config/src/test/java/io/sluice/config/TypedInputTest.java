@@ -27,7 +27,7 @@ class TypedInputTest {
     private SluiceConfig load(String text) throws Exception {
         Path file = file(text, StandardCharsets.UTF_16);
         return new ConfigLoader()
-                .load(file, Map.of(), List.of(), new Resources(4L << 30, 4L << 30, 100_000))
+                .load(file, Map.of(), List.of(), new ProcessResources(4L << 30, 4L << 30, 100_000))
                 .config();
     }
 

@@ -19,7 +19,7 @@ class VariablesTest {
 
     private LoadedConfig load(String yaml, Map<String, String> environment, String... flags) throws Exception {
         Path file = Files.writeString(dir.resolve("sluice.yaml"), yaml);
-        return new ConfigLoader().load(file, environment, List.of(flags), Resources.ofHeap(512L << 20));
+        return new ConfigLoader().load(file, environment, List.of(flags), ProcessResources.ofHeap(512L << 20));
     }
 
     private static Map<String, String> links(String service, String protocol, String host) {

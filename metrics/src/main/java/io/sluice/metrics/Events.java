@@ -10,48 +10,48 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened on this node and people should know: for the console, and for the log, which gets a line only when
- * something begins. What happens again within a minute belongs to the same event.
- *
- * <p>Invariants: at most {@link #MOST} events are kept, and {@link #MOST_OF_ONE} of one tenant or of the node itself,
- * those that were seen last. So no tenant displaces what the node has to say. Safe for any thread.
+ * Stores this node's recent events for the console, and decides which of them get a log line: only the first occurrence
+ * of an event does. An occurrence within a minute of the previous one belongs to the same event.
+ * <p>Invariants: at most {@link #MOST} events are stored, and at most {@link #MOST_OF_ONE} for one tenant or for the
+ * node itself. The least recent events are evicted first, and no tenant's events evict those of the node. Safe for any
+ * thread.
  */
 public final class Events {
     static final long QUIET_MS = 60_000;
     static final int MOST = 2_000;
     static final int MOST_OF_ONE = 100;
-    /** Lines a second for the log. */
-    static final int MOST_NAMED = 20;
+    /** The maximum number of log lines per second. */
+    static final int MAX_LINES_PER_SECOND = 20;
 
     private static final long SECOND_MS = 1_000;
 
     private final LongSupplier wallMs;
-    private final Map<What, Episode> newest = new HashMap<>();
-    private final Map<String, LinkedHashSet<Episode>> byTenant = new HashMap<>();
-    /** Those of all tenants, the one that was seen last at the end. */
-    private final LinkedHashSet<Episode> ofTenants = new LinkedHashSet<>();
+    private final Map<EventKey, StoredEvent> newest = new HashMap<>();
+    private final Map<String, LinkedHashSet<StoredEvent>> byTenant = new HashMap<>();
+    /** The events of all tenants, with the most recent one last. */
+    private final LinkedHashSet<StoredEvent> ofTenants = new LinkedHashSet<>();
 
-    private long namedSinceMs;
-    private int namedCount;
+    private long loggedSinceMs;
+    private int loggedCount;
 
-    private record What(Kind kind, String tenant, String text) {}
+    private record EventKey(Kind kind, String tenant, String text) {}
 
-    private static final class Episode {
-        private final What what;
+    private static final class StoredEvent {
+        private final EventKey key;
         private final String subject;
         private final long beganMs;
         private long lastMs;
         private long count;
 
-        Episode(What what, String subject, long nowMs) {
-            this.what = what;
+        StoredEvent(EventKey key, String subject, long nowMs) {
+            this.key = key;
             this.subject = subject;
             this.beganMs = nowMs;
             this.lastMs = nowMs;
         }
 
         Event view() {
-            return new Event(what.kind, what.tenant, subject, what.text, beganMs, lastMs, count);
+            return new Event(key.kind, key.tenant, subject, key.text, beganMs, lastMs, count);
         }
     }
 
@@ -60,42 +60,40 @@ public final class Events {
     }
 
     /**
-     * Something happened that concerns the whole cluster.
-     *
-     * @param text always the same for the same thing
-     * @return whether it is worth a line in the log
+     * Records an occurrence that concerns the whole cluster.
+     * @param text identifies the event, so it must be the same for each occurrence
+     * @return whether the caller should log a line
      */
     public boolean happened(Kind kind, String subject, String text) {
         return happened(kind, "", subject, text, 1);
     }
 
     /**
-     * Something happened to a tenant.
-     *
-     * @param text always the same for the same thing
-     * @return whether it is worth a line in the log
+     * Records an occurrence that concerns a tenant.
+     * @param text identifies the event, so it must be the same for each occurrence
+     * @return whether the caller should log a line
      */
     public synchronized boolean happened(Kind kind, String tenant, String subject, String text, long count) {
         long nowMs = wallMs.getAsLong();
-        What what = new What(kind, tenant, text);
-        Episode last = newest.get(what);
+        EventKey key = new EventKey(kind, tenant, text);
+        StoredEvent last = newest.get(key);
         boolean begins = last == null || nowMs - last.lastMs >= QUIET_MS;
-        Episode episode = last == null || begins ? new Episode(what, subject, nowMs) : last;
-        episode.lastMs = nowMs;
-        episode.count += count;
-        newest.put(what, episode);
-        keep(episode);
-        return begins && isNamed(nowMs);
+        StoredEvent stored = last == null || begins ? new StoredEvent(key, subject, nowMs) : last;
+        stored.lastMs = nowMs;
+        stored.count += count;
+        newest.put(key, stored);
+        keep(stored);
+        return begins && mayLog(nowMs);
     }
 
-    private void keep(Episode episode) {
-        String tenant = episode.what.tenant;
-        LinkedHashSet<Episode> own = byTenant.computeIfAbsent(tenant, none -> new LinkedHashSet<>());
-        own.remove(episode);
-        own.add(episode);
+    private void keep(StoredEvent stored) {
+        String tenant = stored.key.tenant;
+        LinkedHashSet<StoredEvent> own = byTenant.computeIfAbsent(tenant, none -> new LinkedHashSet<>());
+        own.remove(stored);
+        own.add(stored);
         if (!tenant.isEmpty()) {
-            ofTenants.remove(episode);
-            ofTenants.add(episode);
+            ofTenants.remove(stored);
+            ofTenants.add(stored);
         }
         if (own.size() > MOST_OF_ONE) {
             drop(own.iterator().next());
@@ -104,39 +102,38 @@ public final class Events {
         }
     }
 
-    private void drop(Episode episode) {
-        newest.remove(episode.what, episode);
-        ofTenants.remove(episode);
-        LinkedHashSet<Episode> own = byTenant.get(episode.what.tenant);
-        if (own != null && own.remove(episode) && own.isEmpty()) {
-            byTenant.remove(episode.what.tenant);
+    private void drop(StoredEvent stored) {
+        newest.remove(stored.key, stored);
+        ofTenants.remove(stored);
+        LinkedHashSet<StoredEvent> own = byTenant.get(stored.key.tenant);
+        if (own != null && own.remove(stored) && own.isEmpty()) {
+            byTenant.remove(stored.key.tenant);
         }
     }
 
-    private boolean isNamed(long nowMs) {
-        if (Math.abs(nowMs - namedSinceMs) >= SECOND_MS) {
-            namedSinceMs = nowMs;
-            namedCount = 0;
+    private boolean mayLog(long nowMs) {
+        if (Math.abs(nowMs - loggedSinceMs) >= SECOND_MS) {
+            loggedSinceMs = nowMs;
+            loggedCount = 0;
         }
-        return ++namedCount <= MOST_NAMED;
+        return ++loggedCount <= MAX_LINES_PER_SECOND;
     }
 
-    /** The tenant was deleted: a later one of its name must not see what happened to it. */
+    /** Removes the events of a deleted tenant, so that a later tenant of the same name does not see them. */
     synchronized void forget(String tenant) {
         List.copyOf(byTenant.getOrDefault(tenant, new LinkedHashSet<>())).forEach(this::drop);
     }
 
     /**
-     * Those that match, the one that was seen last first.
-     *
-     * @param tenant null for all events, those of the cluster included
+     * Returns the matching events, the most recent first.
+     * @param tenant null for all events, including those of the cluster
      */
     public synchronized List<Event> find(@Nullable String tenant, Predicate<Event> wanted, int most) {
         return (tenant == null
                         ? byTenant.values().stream()
                         : List.of(byTenant.getOrDefault(tenant, new LinkedHashSet<>())).stream())
                 .flatMap(LinkedHashSet::stream)
-                .map(Episode::view)
+                .map(StoredEvent::view)
                 .filter(wanted)
                 .sorted((one, other) -> Long.compare(other.lastMs(), one.lastMs()))
                 .limit(most)

@@ -10,25 +10,24 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Passes all meters on to others, and can read back the counters and gauges of every tenant.
- *
- * <p>A registry for Prometheus merges tenants beyond its bound and is slow to read. This keeps plain numbers instead.
- * Safe for any thread.
+ * Delegates to other {@link Meters}, and also lets callers read the counters and gauges of every tenant.
+ * <p>The Prometheus registry merges the tenants beyond its limit, and is slow to read. So this class also stores the
+ * plain numbers. Safe for any thread.
  */
 public final class ReadableMeters implements Meters {
     private static final String TOTAL = "_total";
 
     private final Meters meters;
-    private final Map<String, Figures> tenants = new ConcurrentHashMap<>();
+    private final Map<String, TenantValues> tenants = new ConcurrentHashMap<>();
     private final Events events = new Events(System::currentTimeMillis);
 
-    /** @param meters gets everything, too */
+    /** @param meters the delegate, which receives all values too */
     public ReadableMeters(Meters meters) {
         this.meters = meters;
     }
 
     /**
-     * Reads the figures of each tenant.
+     * Reads the counters and gauges of each tenant.
      *
      * @param reader gets the tenant's name, and a function from a series to its value now, 0 where there is none. A
      *     series is named as in {@code /metrics}, with the value of its tag where it has one:
@@ -60,7 +59,7 @@ public final class ReadableMeters implements Meters {
 
     @Override
     public TenantMeters tenant(String tenant) {
-        return tenants.computeIfAbsent(tenant, name -> new Figures(meters.tenant(name)));
+        return tenants.computeIfAbsent(tenant, name -> new TenantValues(meters.tenant(name)));
     }
 
     @Override
@@ -75,12 +74,12 @@ public final class ReadableMeters implements Meters {
         return events;
     }
 
-    private static final class Figures implements TenantMeters, ToLongFunction<String> {
+    private static final class TenantValues implements TenantMeters, ToLongFunction<String> {
         private final TenantMeters meters;
         private final Map<String, LongAdder> counters = new ConcurrentHashMap<>();
         private final Map<String, DoubleSupplier> gauges = new ConcurrentHashMap<>();
 
-        Figures(TenantMeters meters) {
+        TenantValues(TenantMeters meters) {
             this.meters = meters;
         }
 

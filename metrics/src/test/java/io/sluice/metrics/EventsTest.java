@@ -40,7 +40,7 @@ class EventsTest {
         for (int queue = 0; queue < 10_000; queue++) {
             named += dropped("acme", "orders/" + queue) ? 1 : 0;
         }
-        assertThat(named).isEqualTo(Events.MOST_NAMED);
+        assertThat(named).isEqualTo(Events.MAX_LINES_PER_SECOND);
     }
 
     @Test

@@ -33,7 +33,7 @@ public final class MemberDriver implements AutoCloseable {
     private final LogNode logs;
     private final TenantManager tenants;
     private final QueueGroups groups;
-    private final ShardFollower shards;
+    private final ClusterMapApplier shards;
     private final long timer;
     private ClusterMap followed = ClusterMap.EMPTY;
     private List<String> stepped = List.of();
@@ -41,7 +41,12 @@ public final class MemberDriver implements AutoCloseable {
     private boolean stepping;
 
     public MemberDriver(
-            Vertx vertx, String self, LogNode logs, TenantManager tenants, QueueGroups groups, ShardFollower shards) {
+            Vertx vertx,
+            String self,
+            LogNode logs,
+            TenantManager tenants,
+            QueueGroups groups,
+            ClusterMapApplier shards) {
         this.vertx = vertx;
         this.self = self;
         this.logs = logs;

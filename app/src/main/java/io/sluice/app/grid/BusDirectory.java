@@ -36,12 +36,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds nodes on the event bus by what their addresses say, not by registrations in the grid: {@code …@<node>} is at
- * that node, {@code gateway.<number>.<loop>} at the one with that number, any other address nowhere. Membership and
- * maps are Hazelcast's.
- *
- * <p>*Invariants:* answers come from memory, whatever state the grid is in; nodes that can reach each other talk,
- * though the grid has split. What is handed in as local-only must be sent local-only too. Safe for any thread.
+ * Finds the node of an event bus address from the address itself, instead of from registrations in Hazelcast. An
+ * address {@code …@<node>} is at that node, and {@code gateway.<number>.<loop>} is at the node with that number. Any
+ * other address has no node. Membership and maps are delegated to Hazelcast.
+ * <p><em>Invariants:</em> lookups are served from memory, whatever the state of Hazelcast. So nodes that can reach each
+ * other communicate even if Hazelcast has split. A message for a local-only consumer must also be sent as local-only.
+ * Safe for any thread.
  */
 public final class BusDirectory implements ClusterManager {
     private static final String NODE = "sluice.node";
@@ -83,12 +83,15 @@ public final class BusDirectory implements ClusterManager {
         return Objects.requireNonNull(joined.future().result(), "this node has not joined Hazelcast");
     }
 
-    /** Completes when this node is a member of the grid. Other nodes can be reached before that. */
+    /** Returns a future that completes when this node has joined Hazelcast. Other nodes can be reached before that. */
     public Future<HazelcastInstance> joined() {
         return joined.future().map(HazelcastClusterManager::getHazelcastInstance);
     }
 
-    /** Node ids by number, empty if a number is not in use; to be set as soon as they are known. */
+    /**
+     * Sets the function from a node's number to its id, which is empty for an unused number. Call this as soon as the
+     * numbers are known.
+     */
     public void numbered(IntFunction<String> nodes) {
         nodeOfNumber = nodes;
     }
@@ -132,12 +135,12 @@ public final class BusDirectory implements ClusterManager {
 
     private HazelcastClusterManager learnMembers(HazelcastClusterManager manager) {
         Cluster members = manager.getHazelcastInstance().getCluster();
-        members.addMembershipListener(new Newcomers());
+        members.addMembershipListener(new MemberListener());
         members.getMembers().forEach(this::learn);
         return manager;
     }
 
-    /** A node that was added later tells by itself where it is; what the configuration says of one counts more. */
+    /** Records the bus address that a Hazelcast member announces. An address in the configuration takes precedence. */
     private void learn(Member other) {
         String node = other.getAttribute(NODE);
         String bus = other.getAttribute(BUS);
@@ -148,14 +151,14 @@ public final class BusDirectory implements ClusterManager {
         }
     }
 
-    /** It may have been here before, at another place. */
+    /** Records the address of a node that is not in the configuration, and replaces an earlier address of that node. */
     void learn(String node, String host, int port) {
         if (!node.equals(self) && !configured.contains(node)) {
             known.put(node, at(host, port));
         }
     }
 
-    private final class Newcomers implements MembershipListener {
+    private final class MemberListener implements MembershipListener {
         @Override
         public void memberAdded(MembershipEvent event) {
             learn(event.getMember());
@@ -163,7 +166,7 @@ public final class BusDirectory implements ClusterManager {
 
         @Override
         public void memberRemoved(MembershipEvent event) {
-            // Where it was remains known: the grid may be wrong, and the node may come back.
+            // The node's address stays known, because Hazelcast may be wrong, and the node may return.
         }
     }
 
@@ -187,17 +190,17 @@ public final class BusDirectory implements ClusterManager {
     @Override
     public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
         own = info;
-        // Of no use to us, but Hazelcast's manager writes its own again after each loss of a member.
+        // Sluice does not use this entry, but Hazelcast's cluster manager writes it again after each loss of a member.
         joined.future().onSuccess(grid -> grid.setNodeInfo(info, (none, failure) -> {}));
         promise.succeed(null);
     }
 
     @Override
     public void registrationListener(RegistrationListener selector) {
-        // Who is where never changes.
+        // Registrations never change, because they follow from the addresses.
     }
 
-    /** Every node takes messages to its addresses; one that has no receiver for them drops them. */
+    /** Stores nothing. Every node receives the messages to its addresses, and drops those that have no consumer. */
     @Override
     public void addRegistration(String address, RegistrationInfo registration, Completable<Void> promise) {
         promise.succeed(null);
@@ -208,7 +211,7 @@ public final class BusDirectory implements ClusterManager {
         promise.succeed(null);
     }
 
-    // The rest is Hazelcast's.
+    // The remaining methods delegate to Hazelcast.
 
     @Override
     public void init(Vertx owner) {

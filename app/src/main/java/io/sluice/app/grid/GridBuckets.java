@@ -17,24 +17,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * The cluster's token buckets, by Bucket4j in a map of Hazelcast: each call is an entry processor that runs where the
- * bucket is.
- *
- * <p>A bucket that nobody touched until it was full again, and a minute longer, is dropped; a new one is full too. Safe
- * for any thread.
+ * The cluster's token buckets, which Bucket4j stores in a Hazelcast map. Each call is an entry processor that runs on
+ * the member that owns the bucket.
+ * <p>An unused bucket expires one minute after it is full again. That loses nothing, because a new bucket is full too.
+ * Safe for any thread.
  */
 public final class GridBuckets implements ClusterBuckets {
     /** The map that {@link Grid} configures. */
     static final String MAP = "sluice.limits";
 
-    private static final long CENSUS_NS = 100_000_000;
+    private static final long RECOUNT_NS = 100_000_000;
 
-    private static final Duration KEPT_WHEN_FULL = Duration.ofMinutes(1);
+    private static final Duration EXPIRY_WHEN_FULL = Duration.ofMinutes(1);
 
     private final HazelcastInstance grid;
     private final NodeCount nodes;
     private final AsyncProxyManager<String> proxies;
-    private volatile Census census;
+    private volatile CachedCount cachedCount;
 
     /** @param clusterMs the cluster's time, by which buckets are refilled on every node */
     GridBuckets(HazelcastInstance grid, NodeCount nodes, LongSupplier clusterMs) {
@@ -42,10 +41,11 @@ public final class GridBuckets implements ClusterBuckets {
         this.nodes = nodes;
         this.proxies = Bucket4jHazelcast.entryProcessorBasedBuilder(grid.<String, byte[]>getMap(MAP))
                 .clientClock(new GridClock(clusterMs))
-                .expirationAfterWrite(ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax(KEPT_WHEN_FULL))
+                .expirationAfterWrite(
+                        ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax(EXPIRY_WHEN_FULL))
                 .build()
                 .asAsync();
-        this.census = count();
+        this.cachedCount = count();
     }
 
     @Override
@@ -53,12 +53,12 @@ public final class GridBuckets implements ClusterBuckets {
         return new Proxied(key, rate);
     }
 
-    /** How many nodes there were a moment ago: asked for too often to count them each time. */
-    private record Census(int grid, int live, int all, long atNs) {}
+    /** A recent count of the nodes. It is cached, because it is read too often to count the nodes each time. */
+    private record CachedCount(int grid, int live, int all, long atNs) {}
 
     @Override
     public int gridNodes() {
-        return census().grid();
+        return cachedCount().grid();
     }
 
     @Override
@@ -68,19 +68,19 @@ public final class GridBuckets implements ClusterBuckets {
 
     @Override
     public int liveNodes() {
-        return census().live();
+        return cachedCount().live();
     }
 
     @Override
     public int allNodes() {
-        return census().all();
+        return cachedCount().all();
     }
 
-    private Census census() {
-        Census last = census;
-        if (System.nanoTime() - last.atNs() > CENSUS_NS) {
+    private CachedCount cachedCount() {
+        CachedCount last = cachedCount;
+        if (System.nanoTime() - last.atNs() > RECOUNT_NS) {
             last = count();
-            census = last;
+            cachedCount = last;
         }
         return last;
     }
@@ -90,10 +90,10 @@ public final class GridBuckets implements ClusterBuckets {
         return running ? grid.getCluster().getMembers().size() : 0;
     }
 
-    private Census count() {
+    private CachedCount count() {
         int members = members(grid);
         int live = Math.max(1, Math.max(members, nodes.heard()));
-        return new Census(members - nodes.unanswered(), live, Math.max(1, nodes.all()), System.nanoTime());
+        return new CachedCount(members - nodes.unanswered(), live, Math.max(1, nodes.all()), System.nanoTime());
     }
 
     private static BucketConfiguration configuration(Limits.Rate rate) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.app.process.LogOutput;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.SluiceConfig;
 import io.sluice.local.FreePorts;
 import io.sluice.testsupport.Eventually;
@@ -52,7 +52,7 @@ final class BusDirectoryIT {
         flags.addAll(List.of("--cluster-host", HOST, "--raft-port", "" + (7_612 + index)));
         flags.addAll(List.of("--bus-port", "" + ports.get(index), "--grid-port", "" + ports.get(NODES + index)));
         SluiceConfig config = new ConfigLoader()
-                .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), flags, ProcessResources.ofHeap(512L << 20))
                 .config();
         LogOutput.apply(config.logging());
         return config;

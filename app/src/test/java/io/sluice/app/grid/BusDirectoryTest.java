@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.config.ConfigException;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.vertx.core.Promise;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.List;
@@ -21,7 +21,7 @@ final class BusDirectoryTest {
                 "--node-id", "n1", "--cluster-nodes", NODES, "--raft-port", "1", "--grid-port", "2", "--bus-port", "3");
         directory = new BusDirectory(
                 new ConfigLoader()
-                        .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
+                        .load(null, Map.of(), flags, ProcessResources.ofHeap(512L << 20))
                         .config(),
                 null,
                 null);

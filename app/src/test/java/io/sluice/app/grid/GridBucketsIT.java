@@ -6,7 +6,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.metrics.MicrometerMeters;
 import io.sluice.tenantmanager.TenantManager;
 import io.sluice.tenantmanager.api.Limits.Rate;
@@ -44,7 +44,7 @@ class GridBucketsIT {
     /** As a node configures it, but for free ports. */
     private Config member() throws Exception {
         Config config = Grid.hazelcast(new ConfigLoader()
-                .load(null, Map.of(), List.of("--grid-port", "0"), Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), List.of("--grid-port", "0"), ProcessResources.ofHeap(512L << 20))
                 .config()
                 .cluster());
         config.setClusterName("limits-" + ProcessHandle.current().pid());

@@ -9,7 +9,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.sluice.app.OwnSockets;
 import io.sluice.app.process.LogOutput;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.SluiceConfig;
 import io.sluice.local.FreePorts;
 import io.vertx.core.Vertx;
@@ -34,7 +34,7 @@ final class GridExposureIT {
                         null,
                         Map.of(),
                         List.of("--cluster-host", HOST, "--bus-port", "" + busPort, "--grid-port", "" + gridPort),
-                        Resources.ofHeap(512L << 20))
+                        ProcessResources.ofHeap(512L << 20))
                 .config();
     }
 

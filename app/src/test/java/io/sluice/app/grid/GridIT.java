@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.app.process.LogOutput;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.SluiceConfig;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -26,7 +26,7 @@ class GridIT {
     private static void joins(String host) throws Exception {
         List<String> flags = List.of("--bus-port", "0", "--grid-port", "0", "--cluster-host", host);
         SluiceConfig config = new ConfigLoader()
-                .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), flags, ProcessResources.ofHeap(512L << 20))
                 .config();
         LogOutput.apply(config.logging());
         Vertx vertx = Grids.join(config).await(60, TimeUnit.SECONDS);

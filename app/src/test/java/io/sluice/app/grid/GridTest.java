@@ -8,7 +8,7 @@ import com.hazelcast.internal.serialization.SerializationService;
 import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.metrics.MicrometerMeters;
 import io.vertx.core.Vertx;
 import java.io.File;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class GridTest {
     private static Config grid(String... flags) throws Exception {
         return Grid.hazelcast(new ConfigLoader()
-                .load(null, Map.of(), List.of(flags), Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), List.of(flags), ProcessResources.ofHeap(512L << 20))
                 .config()
                 .cluster());
     }

@@ -5,7 +5,7 @@ import io.sluice.app.folder.DataFolder;
 import io.sluice.app.process.LogOutput;
 import io.sluice.app.tls.ClusterTlsWatch;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.SluiceConfig;
 import io.sluice.config.SluiceConfig.ClusterTlsSettings;
 import io.sluice.metrics.MicrometerMeters;
@@ -63,7 +63,7 @@ final class SecuredMember implements AutoCloseable {
         flags.addAll(List.of("--bus-port", "" + busPort(ports, index), "--grid-port", "" + gridPort(ports, index)));
         flags.addAll(List.of(more));
         SluiceConfig config = new ConfigLoader()
-                .load(null, Map.of(), flags, Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), flags, ProcessResources.ofHeap(512L << 20))
                 .config();
         LogOutput.apply(config.logging());
         return config;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sluice.config.BrokerProtocol;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.config.SluiceConfig;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ class EndpointsTest {
 
     private static SluiceConfig config(String... flags) throws Exception {
         return new ConfigLoader()
-                .load(null, Map.of(), List.of(flags), Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), List.of(flags), ProcessResources.ofHeap(512L << 20))
                 .config();
     }
 }

@@ -9,7 +9,7 @@ import io.sluice.archive.BackupStore;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.terminal.CliException;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.ProgressLine;
 import java.io.Closeable;
 import java.io.IOException;
@@ -122,7 +122,10 @@ public final class BackupCommand implements Runnable {
             BackupDownload download = new BackupDownload(api, folder, (long) rate << 20, full, progress);
             BackupManifest manifest = download.run(keep == null ? Integer.MAX_VALUE : keep);
             progress.end("Backup %s is complete and verified: %s bytes, of which %s were copied."
-                    .formatted(download.id(), Figures.count(manifest.bytes()), Figures.count(download.copiedBytes())));
+                    .formatted(
+                            download.id(),
+                            NumberText.count(manifest.bytes()),
+                            NumberText.count(download.copiedBytes())));
             if (download.sharesFiles() && store.locksFiles()) {
                 warn("the bucket has an object lock, and this backup relies on older files, whose locks"
                         + " end before its own. Add --full to write and lock each file again.");

@@ -7,7 +7,7 @@ import io.sluice.archive.BackupManifest;
 import io.sluice.archive.BackupManifest.Part;
 import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.terminal.CliException;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.ProgressLine;
 import io.sluice.protocol.FormatFeature;
 import java.io.IOException;
@@ -275,7 +275,8 @@ final class BackupDownload {
         }
         out.write(piece);
         progress.update(
-                () -> Figures.count((doneBytes + offset) >> 20) + " of " + Figures.count(totalBytes >> 20) + " MB",
+                () -> NumberText.count((doneBytes + offset) >> 20) + " of " + NumberText.count(totalBytes >> 20)
+                        + " MB",
                 true);
         sleepUntil(startNs + piece.length * SECOND_NS / bytesPerSecond);
         return piece.length;

@@ -107,7 +107,7 @@ final class ApplyPlanner {
     private void putTenant(Document tenant, boolean exists) {
         String name = tenant.name();
         JsonNode before = exists ? TenantPartsPlanner.fetch(api, name) : AdminApi.JSON.missingNode();
-        ObjectNode wanted = GivenNames.resolve(tenant.body(), before);
+        ObjectNode wanted = ClientQueueNames.resolve(tenant.body(), before);
         SharePlanner shares = new SharePlanner(requests, name, before, wanted, prune);
         wanted.remove(List.of(DeclaredShares.OFFERS, DeclaredShares.LINKS));
         int first = steps.size();
@@ -223,14 +223,15 @@ final class ApplyPlanner {
 
     /** Returns a new body for the tenant's own request. */
     private ObjectNode definition(Document tenant, JsonNode before) {
-        ObjectNode wanted = GivenNames.resolve(tenant.body(), before);
+        ObjectNode wanted = ClientQueueNames.resolve(tenant.body(), before);
         ObjectNode body = TenantPartsPlanner.without(wanted);
         for (int i = 0; i < wanted.path("groups").size(); i++) {
             JsonNode group = wanted.path("groups").path(i);
             if (GroupRouting.FIELDS.stream().anyMatch(group::has)) {
-                HeldQueues held = HeldQueues.of(before, group, known -> GroupRouting.fetch(api, tenant.name(), known));
-                if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
-                    held.holdIn(body.path("groups").path(i), held.names());
+                PostponedQueues postponed =
+                        PostponedQueues.of(before, group, known -> GroupRouting.fetch(api, tenant.name(), known));
+                if (!postponed.names().isEmpty() && requests.assumptions().areSupported()) {
+                    postponed.postponeIn(body.path("groups").path(i), postponed.names());
                 }
             }
         }

@@ -75,7 +75,7 @@ final class TenantPartsPlanner {
         return steps;
     }
 
-    /** Returns the groups whose undeclared queues {@link #plan} has pruned, since they have held queues. */
+    /** Returns the groups whose undeclared queues {@link #plan} has pruned, since they have postponed queues. */
     Set<String> prunedGroups() {
         return prunedGroups;
     }
@@ -117,12 +117,12 @@ final class TenantPartsPlanner {
     private void route(JsonNode document, GroupRouting now, boolean prune) {
         String group = document.path("name").asText();
         GroupRouting wanted = GroupRouting.declared(document);
-        HeldQueues held = HeldQueues.of(before, document, known -> now);
+        PostponedQueues postponed = PostponedQueues.of(before, document, known -> now);
         ObjectNode earlier = AdminApi.JSON.createObjectNode().put("name", group);
         if (document.has("form")) {
             earlier.set("form", document.get("form"));
         }
-        earlier.set("queues", held.changedExcept(held.names()));
+        earlier.set("queues", postponed.changedExcept(postponed.names()));
         wanted.exchanges().forEach((name, exchange) -> {
             String what = "exchange " + group + "/" + name;
             GroupRouting.Exchange known = now.exchanges().get(name);
@@ -142,8 +142,8 @@ final class TenantPartsPlanner {
                 .forEach(each -> earlier.withArray("bindings").add(AdminApi.JSON.<JsonNode>valueToTree(each)));
         Runnable policies =
                 () -> policies(earlier, wanted.policies(), now.policies(), prune && document.has("policies"));
-        if (!held.names().isEmpty() && requests.assumptions().areSupported()) {
-            releaseAround(policies, held, earlier, prune);
+        if (!postponed.names().isEmpty() && requests.assumptions().areSupported()) {
+            releaseAround(policies, postponed, earlier, prune);
         } else {
             policies.run();
         }
@@ -153,37 +153,38 @@ final class TenantPartsPlanner {
     }
 
     /**
-     * Plans the release of the held queues. A queue that awaits only its route changes before the policies, since it
-     * may take an option over from one. Queues are pruned last, since they may get the dead letters of a held queue.
+     * Plans the changes of the postponed queues. A queue that awaits only its route changes before the policies,
+     * because it may take an option over from a policy. Queues are pruned last, because they may get the dead letters
+     * of a postponed queue.
      */
-    private void releaseAround(Runnable policies, HeldQueues held, ObjectNode earlier, boolean prune) {
-        Set<String> late = held.awaitingPolicies();
-        Set<String> early = new HashSet<>(held.names());
+    private void releaseAround(Runnable policies, PostponedQueues postponed, ObjectNode earlier, boolean prune) {
+        Set<String> late = postponed.awaitingPolicies();
+        Set<String> early = new HashSet<>(postponed.names());
         early.removeAll(late);
-        release(held, early, late, earlier);
-        earlier.set("queues", held.changedExcept(late));
+        release(postponed, early, late, earlier);
+        earlier.set("queues", postponed.changedExcept(late));
         policies.run();
-        release(held, late, Set.of(), earlier);
+        release(postponed, late, Set.of(), earlier);
         if (prune) {
-            steps.addAll(new PrunePlanner(requests, tenant).planQueues(held.known(), held.wanted()));
-            prunedGroups.add(held.wanted().path("name").asText());
+            steps.addAll(new PrunePlanner(requests, tenant).planQueues(postponed.known(), postponed.wanted()));
+            prunedGroups.add(postponed.wanted().path("name").asText());
         }
     }
 
     /** Gives the named queues their new definitions. The dry run leaves out the changes of earlier requests. */
-    private void release(HeldQueues held, Set<String> names, Set<String> stillHeld, ObjectNode earlier) {
+    private void release(PostponedQueues postponed, Set<String> names, Set<String> stillPostponed, ObjectNode earlier) {
         if (names.isEmpty()) {
             return;
         }
         String path = AdminApi.path("tenants", tenant, "definition");
         JsonNode preview = api.put(
-                requests.judging(path), requests.assumptions().withGroup(withOnly(held.released(names)), earlier));
+                requests.judging(path), requests.assumptions().withGroup(withOnly(postponed.released(names)), earlier));
         if (!preview.path("changes").isEmpty()) {
             String guarded = ApplyPlanner.with(
                     requests.guarded(path, preview),
                     "force=" + preview.path("needsForce").asBoolean());
-            ObjectNode body = withOnly(held.wanted());
-            held.holdIn(body.path("groups").path(0), stillHeld);
+            ObjectNode body = withOnly(postponed.wanted());
+            postponed.postponeIn(body.path("groups").path(0), stillPostponed);
             steps.add(new Step("tenant", tenant, preview, () -> api.put(guarded, body)));
         }
     }

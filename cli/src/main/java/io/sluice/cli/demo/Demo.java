@@ -79,7 +79,7 @@ public final class Demo {
     private void flood(DemoTenant noisy, SteadyTraffic steady, List<Double> alone)
             throws IOException, InterruptedException {
         long before = noisy.depth();
-        try (FloodTraffic flood = new FloodTraffic(noisy)) {
+        try (NoisyTraffic flood = new NoisyTraffic(noisy)) {
             checks.measure(repeated ->
                     DemoChecks.isolation(alone, repeated ? aloneAgain(steady, flood) : alone, watch(steady, flood)));
             // On a busy machine the flood may not even reach the usual limit, which then has nothing to throttle.
@@ -99,14 +99,14 @@ public final class Demo {
     }
 
     /** The machine may have become busier since acme was alone. */
-    private List<Double> aloneAgain(SteadyTraffic steady, FloodTraffic flood) throws InterruptedException {
+    private List<Double> aloneAgain(SteadyTraffic steady, NoisyTraffic flood) throws InterruptedException {
         flood.settle();
         List<Double> alone = watch(steady, null);
         flood.start();
         return alone;
     }
 
-    private DemoChecks.Finding limitedRate(SteadyTraffic steady, FloodTraffic flood, long limit)
+    private DemoChecks.Finding limitedRate(SteadyTraffic steady, NoisyTraffic flood, long limit)
             throws InterruptedException {
         long fromNs = System.nanoTime();
         long from = flood.confirmed();
@@ -143,7 +143,7 @@ public final class Demo {
     }
 
     /** Prints acme's latency each second, and returns the p99 of each in ms. */
-    private List<Double> watch(SteadyTraffic steady, @Nullable FloodTraffic flood) throws InterruptedException {
+    private List<Double> watch(SteadyTraffic steady, @Nullable NoisyTraffic flood) throws InterruptedException {
         List<Double> p99Ms = new ArrayList<>();
         steady.latencies().take();
         for (int second = 0; second < seconds; second++) {

@@ -5,7 +5,7 @@ import io.sluice.cli.options.Addresses;
 import io.sluice.cli.options.Durations;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.FailureText;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.PrintedMessages;
 import io.sluice.cli.terminal.ProgressLine;
 import io.sluice.cli.terminal.StandardOutput;
@@ -143,7 +143,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             if (end == End.DONE || (end == End.INTERRUPTED && out.kind() != StandardOutput.Kind.PIPE)) {
                 printed.ackAll();
                 if (out.kind() != StandardOutput.Kind.TERMINAL) {
-                    progress.end("consumed " + Figures.count(printedCount));
+                    progress.end("consumed " + NumberText.count(printedCount));
                 }
             }
             if (end == End.READER_GONE) {
@@ -246,7 +246,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                     }
                 }
                 if (out.kind() != StandardOutput.Kind.TERMINAL) {
-                    progress.update(() -> "consumed " + Figures.count(printedCount), false);
+                    progress.update(() -> "consumed " + NumberText.count(printedCount), false);
                 }
             } else if (consumer.ordersByKey() && printed.holdsAny()) {
                 // The rest of the queue may wait for these acks.

@@ -3,8 +3,8 @@ package io.sluice.cli.messages;
 import io.sluice.cli.access.TenantConnection;
 import io.sluice.cli.options.Addresses;
 import io.sluice.cli.options.Durations;
-import io.sluice.cli.terminal.Figures;
 import io.sluice.cli.terminal.InputLines;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.ProgressLine;
 import io.sluice.cli.terminal.StandardOutput;
 import io.sluice.client.ClientListener.Throttle;
@@ -130,7 +130,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
             if (!receipts.isEmpty()) {
                 return publishAndAck(client, publisher.transaction(), ackGroup == null ? parts[1] : address);
             }
-            Publishing publishing = new Publishing(client, publisher, parts[1], skip, schedule);
+            PublishRun publishing = new PublishRun(client, publisher, parts[1], skip, schedule);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(publishing, ended)));
             publishing.start(new Input());
             return finish(publishing, notes, new ProgressLine(err));
@@ -168,7 +168,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
     }
 
     /** Ctrl-C: the virtual machine ends as soon as this returns. */
-    private static void interrupt(Publishing publishing, CountDownLatch ended) {
+    private static void interrupt(PublishRun publishing, CountDownLatch ended) {
         if (ended.getCount() > 0) {
             publishing.stop("interrupted");
             try {
@@ -179,7 +179,7 @@ public final class PublishMessagesCommand implements Callable<Integer> {
         }
     }
 
-    private int finish(Publishing publishing, ConnectionNotes notes, ProgressLine progress)
+    private int finish(PublishRun publishing, ConnectionNotes notes, ProgressLine progress)
             throws InterruptedException {
         while (!publishing.awaitEnd(TICK_MS)) {
             Throttle throttle = notes.throttle();
@@ -198,13 +198,13 @@ public final class PublishMessagesCommand implements Callable<Integer> {
                 stored == 0
                         ? "nothing was published: the input has no messages"
                         : schedule.isSet()
-                                ? "scheduled " + Figures.count(stored) + ", each on disk; " + schedule.describeIds()
-                                : "published " + Figures.count(stored) + ", each on disk");
+                                ? "scheduled " + NumberText.count(stored) + ", each on disk; " + schedule.describeIds()
+                                : "published " + NumberText.count(stored) + ", each on disk");
         return 0;
     }
 
     /** The arguments, or standard input. */
-    private final class Input implements Publishing.Source {
+    private final class Input implements PublishRun.Source {
         private final Iterator<String> arguments = messages.iterator();
         private final InputLines lines = new InputLines(System.in);
         private final Message template = Message.of("")

@@ -1,6 +1,6 @@
 package io.sluice.cli.messages;
 
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -46,11 +46,11 @@ final class StoredMessages {
                             ? String.valueOf(range.getKey())
                             : range.getKey() + "-" + range.getValue())
                     .collect(Collectors.joining(", "));
-            return Figures.count(count) + " are stored: messages " + shown
+            return NumberText.count(count) + " are stored: messages " + shown
                     + (ranges.size() > RANGES_SHOWN ? ", …" : "");
         }
         String which = skipped == 0
-                ? "the first " + Figures.count(count) + (count == 1 ? " is" : " are")
+                ? "the first " + NumberText.count(count) + (count == 1 ? " is" : " are")
                 : "messages " + first.getKey() + "-" + first.getValue() + " are";
         return which + " stored; --skip " + first.getValue() + " continues from there";
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.DropOptions;
-import io.sluice.cli.options.HoldExpiry;
+import io.sluice.cli.options.HoldExpiryOption;
 import io.sluice.cli.options.TenantItem;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -28,7 +28,7 @@ final class UndeleteOptions {
     private DropOptions drops;
 
     @Mixin
-    private HoldExpiry hold;
+    private HoldExpiryOption hold;
 
     boolean holdsExpiry() {
         return !hold.addTo("").isEmpty();
@@ -48,7 +48,7 @@ final class UndeleteOptions {
         admin.done(
                 answer,
                 "undeleted " + subscription(answer) + item + (as == null ? "" : " as " + as)
-                        + (messages.isNumber() ? ", messages: " + messages : "") + HoldExpiry.describe(answer));
+                        + (messages.isNumber() ? ", messages: " + messages : "") + HoldExpiryOption.describe(answer));
     }
 
     private static String subscription(JsonNode answer) {

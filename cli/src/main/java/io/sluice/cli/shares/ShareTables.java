@@ -2,7 +2,7 @@ package io.sluice.cli.shares;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.Printer;
 import io.sluice.cli.terminal.TableColumn;
 import java.util.List;
@@ -72,7 +72,7 @@ final class ShareTables {
         printer.line(
                 link,
                 "The link from " + source + " is " + Printer.text(link.path("state"))
-                        + (stalledMs > 0 ? " (for " + Figures.duration(stalledMs) + ")" : "") + ": "
+                        + (stalledMs > 0 ? " (for " + NumberText.duration(stalledMs) + ")" : "") + ": "
                         + Printer.text(link.path("reason")));
         for (JsonNode message : link.path("blocked")) {
             printer.line(

@@ -1,7 +1,7 @@
 package io.sluice.cli.tenants;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.ProgressLine;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class ArchiveProgress extends FilterInputStream {
         StringBuilder text =
                 new StringBuilder(verb + " " + summary.path("tenant").asText() + ": groups " + summary.path("groups")
                         + ", queues " + summary.path("queues") + ", messages "
-                        + Figures.count(summary.path("messages").asLong()));
+                        + NumberText.count(summary.path("messages").asLong()));
         summary.path("notes").forEach(note -> text.append("; ").append(note.asText()));
         return text.toString();
     }

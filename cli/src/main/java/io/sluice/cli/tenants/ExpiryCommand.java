@@ -7,7 +7,7 @@ import io.sluice.cli.access.AdminApi;
 import io.sluice.cli.access.AdminOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.terminal.CliException;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.TableColumn;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +44,7 @@ public final class ExpiryCommand extends CommandGroup {
                 rows.findValues("overdue").stream().mapToLong(JsonNode::asLong).sum();
         admin.done(
                 AdminApi.JSON.createObjectNode().set("queues", rows),
-                "released " + rows.size() + " queues, with " + Figures.count(overdue) + " expired messages");
+                "released " + rows.size() + " queues, with " + NumberText.count(overdue) + " expired messages");
     }
 
     private static void print(AdminOptions admin, ArrayNode rows) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.cli.terminal.TableColumn;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -117,6 +117,6 @@ final class LimitTables {
         }
         long perSecond = Math.max(1, row.path("limit").path("rate").asLong());
         return "throttled: " + -tokens + " over the rate, caught up in "
-                + Figures.duration(1_000 * -tokens / perSecond);
+                + NumberText.duration(1_000 * -tokens / perSecond);
     }
 }

@@ -14,7 +14,7 @@ import io.sluice.cli.options.ChangeOptions;
 import io.sluice.cli.options.CommandGroup;
 import io.sluice.cli.options.DropOptions;
 import io.sluice.cli.options.GraceOptions;
-import io.sluice.cli.options.HoldExpiry;
+import io.sluice.cli.options.HoldExpiryOption;
 import io.sluice.cli.options.KeyValues;
 import io.sluice.cli.options.SecretSources;
 import io.sluice.cli.options.TenantItem;
@@ -113,9 +113,10 @@ public final class TenantCommand extends CommandGroup {
     }
 
     @Command(description = "Let a suspended tenant connect again.")
-    void resume(@Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant, @Mixin HoldExpiry hold) {
+    void resume(
+            @Mixin AdminOptions admin, @Parameters(paramLabel = "TENANT") String tenant, @Mixin HoldExpiryOption hold) {
         JsonNode answer = admin.api().post(hold.addTo(AdminApi.path("tenants", tenant, "resume")), null);
-        admin.done(answer, "resumed " + tenant + HoldExpiry.describe(answer));
+        admin.done(answer, "resumed " + tenant + HoldExpiryOption.describe(answer));
     }
 
     @Command(description = "Move a tenant's queue groups into one shard, one after the other, while they are in use.")
@@ -182,9 +183,9 @@ public final class TenantCommand extends CommandGroup {
             @Option(names = "--as", paramLabel = "NAME", description = "a new name, if the original name is taken")
                     @Nullable
                     String as,
-            @Mixin HoldExpiry hold) {
+            @Mixin HoldExpiryOption hold) {
         JsonNode answer = admin.api().post(hold.addTo(which.path("undelete", as)), null);
-        admin.done(answer, "undeleted " + answer.path("tenant").asText() + HoldExpiry.describe(answer));
+        admin.done(answer, "undeleted " + answer.path("tenant").asText() + HoldExpiryOption.describe(answer));
     }
 
     @Command(description = "Erase the data of a deleted tenant now.")

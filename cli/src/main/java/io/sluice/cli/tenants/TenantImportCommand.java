@@ -2,7 +2,7 @@ package io.sluice.cli.tenants;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sluice.cli.access.AdminOptions;
-import io.sluice.cli.options.HoldExpiry;
+import io.sluice.cli.options.HoldExpiryOption;
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.Printer;
 import io.sluice.cli.terminal.ProgressLine;
@@ -31,7 +31,7 @@ final class TenantImportCommand implements Runnable {
     private AdminOptions admin;
 
     @Mixin
-    private HoldExpiry hold;
+    private HoldExpiryOption hold;
 
     @Option(names = "--file", required = true, paramLabel = "FILE", description = "the archive to import")
     private Path file = Path.of("");
@@ -57,7 +57,8 @@ final class TenantImportCommand implements Runnable {
         JsonNode summary = dryRun ? checked : upload(false);
         admin.done(
                 summary,
-                ArchiveProgress.describe(dryRun ? "would import" : "imported", summary) + HoldExpiry.describe(summary));
+                ArchiveProgress.describe(dryRun ? "would import" : "imported", summary)
+                        + HoldExpiryOption.describe(summary));
     }
 
     private JsonNode upload(boolean onlyCheck) {

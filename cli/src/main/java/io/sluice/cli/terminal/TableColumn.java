@@ -14,7 +14,7 @@ public record TableColumn(String heading, Function<JsonNode, String> cell) {
         return new TableColumn(
                 heading,
                 row -> row.path(field).asLong() > 0
-                        ? Figures.age(row.path(field).asLong())
+                        ? NumberText.age(row.path(field).asLong())
                         : "-");
     }
 

@@ -21,13 +21,13 @@ public final class ArchiveReader {
     private final DataInputStream in;
     private final long timeMs;
     private final long maxRecordBytes;
-    private final RecordRoom room;
+    private final RecordAdmission room;
     private long recordStart;
     private long position;
 
-    /** Is asked before the bytes of a record are read. */
+    /** Is called before the bytes of a record are read, so that the caller can reserve memory or reject the record. */
     @FunctionalInterface
-    public interface RecordRoom {
+    public interface RecordAdmission {
         void admitRecord(int bytes) throws IOException;
     }
 
@@ -44,7 +44,7 @@ public final class ArchiveReader {
         this(source, maxRecordBytes, bytes -> {});
     }
 
-    public ArchiveReader(InputStream source, long maxRecordBytes, RecordRoom room) throws IOException {
+    public ArchiveReader(InputStream source, long maxRecordBytes, RecordAdmission room) throws IOException {
         this.room = room;
         this.maxRecordBytes = Math.min(maxRecordBytes, Layout.MAX_RECORD_BYTES);
         in = new DataInputStream(new BufferedInputStream(source, 1 << 16));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The heap that one import may take. At its peak, a node holds the decoded state and two copies of one group's image.
  * <em>Confined to:</em> one thread.
  */
-final class ImportRoom implements ArchiveReader.RecordRoom, AutoCloseable {
+final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
     /** Images up to this part of the heap fit whatever they decode to. */
     private static final int SAFE_SHARE = 32;
 

@@ -10,7 +10,7 @@ import io.sluice.benchmark.chaos.Chaos;
 import io.sluice.cli.Main;
 import io.sluice.config.ConfigException;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ class IndentedCommandsTest {
             case "up", "config" -> {
                 // A file that a setting names must exist.
                 String flags = command.replaceAll(NO_SETTING, "").replaceAll("/etc/\\S+", "pom.xml");
-                new ConfigLoader().load(null, Map.of(), Cli.words(flags), Resources.ofHeap(2L << 30));
+                new ConfigLoader().load(null, Map.of(), Cli.words(flags), ProcessResources.ofHeap(2L << 30));
             }
             case "restore", "recover" -> RebuildOptions.parse(words.get(0), rest);
             case "migrate" -> assertThat(MigrateCommand.parse(rest)).isNotNull();

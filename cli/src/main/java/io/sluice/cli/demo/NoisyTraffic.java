@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The noisy tenant: publishes as fast as it is let, and consumes nothing. */
-final class FloodTraffic implements AutoCloseable {
+/** The traffic of the demo's noisy tenant, which publishes as fast as the node allows, and consumes nothing. */
+final class NoisyTraffic implements AutoCloseable {
     private static final int BODY_BYTES = 1024;
 
     private final SluiceClient client;
@@ -22,7 +22,7 @@ final class FloodTraffic implements AutoCloseable {
     private long startedNs;
     private long confirmedAtStart;
 
-    FloodTraffic(DemoTenant tenant) {
+    NoisyTraffic(DemoTenant tenant) {
         client = tenant.connect(new ClientListener() {
             @Override
             public void onThrottled(Throttle throttle) {
@@ -33,7 +33,7 @@ final class FloodTraffic implements AutoCloseable {
         start();
     }
 
-    /** Also goes on after {@link #settle}. */
+    /** Starts publishing, or resumes it after {@link #settle}. */
     void start() {
         startedNs = System.nanoTime();
         confirmedAtStart = confirmed.get();
@@ -59,12 +59,12 @@ final class FloodTraffic implements AutoCloseable {
         return confirmed.get();
     }
 
-    /** Confirmed messages a second since the last start. */
+    /** Returns the confirmed messages per second since the last start. */
     long perSecond() {
         return Math.round((confirmed.get() - confirmedAtStart) * 1e9 / (System.nanoTime() - startedNs));
     }
 
-    /** Name of the limit that the server said it is held back by, or an empty string. */
+    /** Returns the name of the limit that last throttled the tenant, or an empty string. */
     String throttled() {
         return String.valueOf(throttled.get());
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class TenantLinkTest {
+class ShardTenantLookupTest {
     private final MicrometerMeters meters = new MicrometerMeters(10, 10);
     private final EmptyDirectory directory = new EmptyDirectory();
 
@@ -30,7 +30,7 @@ class TenantLinkTest {
 
     @Test
     void removesTheSeriesOfATenantWhenItIsDeletedAndOnlyThen() {
-        new TenantLink(meters, directory, new NoAdmission(), null, () -> true);
+        new ShardTenantLookup(meters, directory, new NoAdmission(), null, () -> true);
         meters.tenant("acme").counter("published", "Messages published").add(1);
         meters.tenant("other").counter("published", "Messages published").add(1);
 

@@ -2,7 +2,7 @@ package io.sluice.cli.messages;
 
 import io.sluice.cli.terminal.CliException;
 import io.sluice.cli.terminal.FailureText;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import io.sluice.client.ClientListener.Throttle;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
@@ -17,10 +17,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes an input and keeps account of it, until all is stored or something stops it: then the messages that were
- * not sent yet are given up, so that it is known what is stored. Safe for any thread.
+ * One run of {@code sluice publish}: publishes the messages of an input, and tracks their outcomes. If the run stops
+ * early, it cancels the messages that were not sent yet, so that it can report which messages are stored. Safe for any
+ * thread.
  */
-final class Publishing {
+final class PublishRun {
     private static final long STALLED_MS = 60_000;
 
     private static final long LAST_ANSWERS_MS = 8_000;
@@ -36,23 +37,26 @@ final class Publishing {
     private long unknown;
     /** The wait for the next outcome, if one has begun. */
     private @Nullable CompletableFuture<Void> nextAnswer;
-    /** When and after how many answers a rate was first seen to hold this back. */
-    private long heldNs;
+    /** The time at which a rate limit first throttled this run, or 0. The next field has the outcomes until then. */
+    private long throttledNs;
 
-    private long answeredWhenHeld;
+    private long answeredWhenThrottled;
     private @Nullable String problem;
 
-    /** The input, message by message. */
+    /** The input, which is read one message at a time. */
     interface Source {
-        /** Null at its end. @throws CliException that says what is wrong with the next message */
+        /**
+         * Returns the next message, or null at the end of the input.
+         * @throws CliException if the next message is invalid
+         */
         @Nullable
         Message next() throws IOException;
 
-        /** Of the message that came last, counted from 1. */
+        /** Returns the number of the message that was read last, counted from 1. */
         long number();
     }
 
-    Publishing(SluiceClient client, Publisher publisher, String queue, long skipped, ScheduleOptions schedule) {
+    PublishRun(SluiceClient client, Publisher publisher, String queue, long skipped, ScheduleOptions schedule) {
         this.schedule = schedule;
         this.client = client;
         this.publisher = publisher;
@@ -60,7 +64,10 @@ final class Publishing {
         this.stored = new StoredMessages(skipped);
     }
 
-    /** Does not wait for the reader, which may never return. */
+    /**
+     * Starts a daemon thread that reads and publishes the input. No caller waits for that thread, because a read may
+     * block forever.
+     */
     void start(Source source) {
         Thread reader = new Thread(() -> read(source), "sluice-input");
         reader.setDaemon(true);
@@ -76,7 +83,7 @@ final class Publishing {
                 publish(message, source.number());
             }
         } catch (CliException | IOException e) {
-            stop("message " + Figures.count(source.number()) + ": " + e.getMessage());
+            stop("message " + NumberText.count(source.number()) + ": " + e.getMessage());
         } finally {
             inputEnded.countDown();
         }
@@ -111,15 +118,15 @@ final class Publishing {
             } else if (rejection.code() == ErrorCode.UNAVAILABLE || rejection.code() == ErrorCode.INTERNAL) {
                 unknown++;
             }
-            // All that were not sent yet come here when it stops: to describe each would take too long.
+            // After a stop, every unsent message is rejected here. Describing each of them would take too long.
             if (problem != null) {
                 return;
             }
         }
-        stop("message " + Figures.count(number) + " was refused: " + FailureText.describe(rejection));
+        stop("message " + NumberText.count(number) + " was refused: " + FailureText.describe(rejection));
     }
 
-    /** Gives up what was not sent yet. Only the first reason counts. */
+    /** Stops the run, and cancels the messages that were not sent yet. Only the first reason is kept. */
     void stop(String reason) {
         synchronized (this) {
             if (problem != null) {
@@ -134,7 +141,10 @@ final class Publishing {
         return problem;
     }
 
-    /** Waits for so long at the most; answers whether all has its outcome, or will not get one. */
+    /**
+     * Waits for a limited time, and returns whether the run is over: every message has its outcome, or the run was
+     * stopped.
+     */
     boolean awaitEnd(long waitMs) throws InterruptedException {
         if (problem() != null) {
             var unused = publisher.awaitOutcomes(LAST_ANSWERS_MS);
@@ -158,7 +168,7 @@ final class Publishing {
             }
         }
         if (stalled) {
-            stop("no response from the server for " + Figures.duration(STALLED_MS));
+            stop("no response from the server for " + NumberText.duration(STALLED_MS));
         }
     }
 
@@ -166,40 +176,43 @@ final class Publishing {
         return stored.count();
     }
 
-    /** How far it is, and which rate holds it back. */
+    /** Returns the progress line, which names the rate limit that throttles the run, if there is one. */
     synchronized String progress(@Nullable Throttle throttle) {
         long left = taken - answered;
         boolean all = inputEnded.getCount() == 0;
-        String rest = all ? ", " + Figures.count(left) + " left" : "";
+        String rest = all ? ", " + NumberText.count(left) + " left" : "";
         if (throttle == null) {
-            return "published " + Figures.count(stored.count()) + rest;
+            return "published " + NumberText.count(stored.count()) + rest;
         }
         long nowNs = System.nanoTime();
-        if (heldNs == 0) {
-            heldNs = nowNs;
-            answeredWhenHeld = answered;
+        if (throttledNs == 0) {
+            throttledNs = nowNs;
+            answeredWhenThrottled = answered;
         }
-        String value = throttle.perSecond() > 0 ? " = " + Figures.count(throttle.perSecond()) : "";
-        String held = "throttled by " + throttle.limit() + value;
+        String value = throttle.perSecond() > 0 ? " = " + NumberText.count(throttle.perSecond()) : "";
+        String throttled = "throttled by " + throttle.limit() + value;
         long perSecond = speed(nowNs, throttle);
         return all && perSecond > 0
-                ? held + rest + ", about " + Figures.duration(Math.max(1_000, 1_000 * left / perSecond))
-                : held + ", published " + Figures.count(stored.count()) + rest;
+                ? throttled + rest + ", about " + NumberText.duration(Math.max(1_000, 1_000 * left / perSecond))
+                : throttled + ", published " + NumberText.count(stored.count()) + rest;
     }
 
-    /** As measured, since others may share the rate; at first as the limit says. */
+    /**
+     * Returns the messages per second. The rate is measured, because other clients may share the limit. For the first 3
+     * s, it is taken from the limit.
+     */
     private long speed(long nowNs, Throttle throttle) {
-        long heldMs = (nowNs - heldNs) / 1_000_000;
-        if (heldMs > 3_000) {
-            return 1_000 * (answered - answeredWhenHeld) / heldMs;
+        long throttledMs = (nowNs - throttledNs) / 1_000_000;
+        if (throttledMs > 3_000) {
+            return 1_000 * (answered - answeredWhenThrottled) / throttledMs;
         }
         return throttle.limit().contains("messages") ? throttle.perSecond() : 0;
     }
 
-    /** Why it stopped and how to go on from there. */
+    /** Returns why the run stopped, which messages are stored, and how to continue. */
     synchronized String describeStop() {
         long open = taken - answered + unknown;
         return problem + "; " + stored.describe()
-                + (open == 0 ? "" : "; of " + Figures.count(open) + " more it is not known whether they are stored");
+                + (open == 0 ? "" : "; of " + NumberText.count(open) + " more it is not known whether they are stored");
     }
 }

@@ -32,8 +32,11 @@ import java.util.function.LongConsumer;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/** What the shards ask and tell of tenants. A deleted tenant's series go with it. Safe for any thread. */
-final class TenantLink implements TenantLookup, UsageListener {
+/**
+ * Connects the data shards to the tenant manager. It serves the shards' lookups from the tenant directory, and passes
+ * their usage reports to admission. It also removes the metric series of a deleted tenant. Safe for any thread.
+ */
+final class ShardTenantLookup implements TenantLookup, UsageListener {
     private final Meters meters;
     private final Directory directory;
     private final Admission admission;
@@ -41,8 +44,11 @@ final class TenantLink implements TenantLookup, UsageListener {
     private final StorageKeys storageKeys;
     private final BooleanSupplier listening;
 
-    /** Admission must listen to the directory already: a gate that closes later would still count. */
-    TenantLink(
+    /**
+     * Admission must already listen to the directory. Otherwise a deleted tenant's gate would close after the tenant's
+     * series were removed, and would still record metrics.
+     */
+    ShardTenantLookup(
             Meters meters,
             Directory directory,
             Admission admission,
@@ -112,7 +118,9 @@ final class TenantLink implements TenantLookup, UsageListener {
 
     @Override
     public List<GroupBlueprint> groupsIn(int shard) {
-        return directory.groupsIn(shard).stream().map(TenantLink::blueprint).toList();
+        return directory.groupsIn(shard).stream()
+                .map(ShardTenantLookup::blueprint)
+                .toList();
     }
 
     private static GroupBlueprint blueprint(GroupDefinition group) {

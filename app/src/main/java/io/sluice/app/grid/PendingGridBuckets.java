@@ -10,14 +10,14 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The buckets of a grid that may not be joined yet: until then every call fails, and this node stands alone. Safe for
- * any thread.
+ * The cluster's token buckets, for use before this node has joined Hazelcast. Until the join, every call on a bucket
+ * fails, and the node counts no Hazelcast members. Afterwards, calls go to {@link GridBuckets}. Safe for any thread.
  */
-public final class LateBuckets implements ClusterBuckets {
+public final class PendingGridBuckets implements ClusterBuckets {
     private final NodeCount nodes;
     private final CompletableFuture<ClusterBuckets> joined = new CompletableFuture<>();
 
-    public LateBuckets(Future<HazelcastInstance> grid, NodeCount nodes, LongSupplier clusterMs) {
+    public PendingGridBuckets(Future<HazelcastInstance> grid, NodeCount nodes, LongSupplier clusterMs) {
         this.nodes = nodes;
         grid.onSuccess(member -> joined.complete(new GridBuckets(member, nodes, clusterMs)));
     }
@@ -25,7 +25,7 @@ public final class LateBuckets implements ClusterBuckets {
     @Override
     public ClusterBucket open(String key, Limits.Rate rate) {
         ClusterBuckets grid = joined.getNow(null);
-        return grid == null ? new Late(key, rate) : grid.open(key, rate);
+        return grid == null ? new PendingBucket(key, rate) : grid.open(key, rate);
     }
 
     @Override
@@ -50,11 +50,11 @@ public final class LateBuckets implements ClusterBuckets {
         nodes.tell(whether);
     }
 
-    private final class Late implements ClusterBucket {
+    private final class PendingBucket implements ClusterBucket {
         private final String key;
         private volatile Limits.Rate rate;
 
-        Late(String key, Limits.Rate rate) {
+        PendingBucket(String key, Limits.Rate rate) {
             this.key = key;
             this.rate = rate;
         }
@@ -62,7 +62,7 @@ public final class LateBuckets implements ClusterBuckets {
         private <T> CompletionStage<T> with(Function<ClusterBucket, CompletionStage<T>> call) {
             ClusterBuckets grid = joined.getNow(null);
             if (grid == null) {
-                return CompletableFuture.failedFuture(new IllegalStateException("the grid is not joined yet"));
+                return CompletableFuture.failedFuture(new IllegalStateException("Hazelcast is not joined yet"));
             }
             return call.apply(grid.open(key, rate));
         }

@@ -15,11 +15,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks what no setting can say alone: that the limits fit each other, the files and the heap. */
-final class Relations {
+/**
+ * Checks the rules that involve more than one value: settings must fit each other, the files that they name, and the
+ * heap.
+ */
+final class CrossSettingChecks {
     private static final int ENTRY_OVERHEAD_BYTES = 64 << 10;
     private static final int BOUNDED_SHARE_PERCENT = 70;
-    /** Of the direct memory; the rest is for the log, the event bus and the allocator. */
+    /** The share of the direct memory for unsent output. The rest is for the log, the event bus and the allocator. */
     private static final int UNSENT_SHARE_PERCENT = 50;
 
     private static final int IDLE_NODE_BYTES = 40 << 20;
@@ -29,11 +32,11 @@ final class Relations {
             Pattern.compile("([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}])(?::([1-9]\\d{0,4}))?");
 
     private final SluiceConfig config;
-    private final Map<String, Raw> raws;
-    private final Resources resources;
+    private final Map<String, RawValue> raws;
+    private final ProcessResources resources;
     private final List<ConfigProblem> problems = new ArrayList<>();
 
-    Relations(SluiceConfig config, Map<String, Raw> raws, Resources resources) {
+    CrossSettingChecks(SluiceConfig config, Map<String, RawValue> raws, ProcessResources resources) {
         this.config = config;
         this.raws = raws;
         this.resources = resources;
@@ -147,7 +150,7 @@ final class Relations {
         }
     }
 
-    /** Names are not looked up: only what is loopback on every machine counts. */
+    /** Returns whether the host is a loopback address on every machine. Names are not resolved. */
     private static boolean isLoopback(String host) {
         return host.equals("localhost") || host.matches("127(\\.\\d{1,3}){3}") || host.equals("::1");
     }
@@ -287,7 +290,7 @@ final class Relations {
         }
     }
 
-    /** The greatest {@code log.shards} that {@link #checkHeap} accepts. */
+    /** Returns the greatest {@code log.shards} that {@link #checkHeap} accepts. */
     static int mostShards(SluiceConfig config, long heapBytes) {
         LogSettings log = config.log();
         long logBytes = log.tailCacheBytes() + (long) log.inFlightEntries() * log.maxEntryBytes();
@@ -297,7 +300,10 @@ final class Relations {
                 LogSettings.MAX_SHARDS, freeBytes / (logBytes + config.groups().maxPendingBytesPerTenant()));
     }
 
-    /** What is left beside the collector's room, the logs and the node itself; at least a quarter of the heap. */
+    /**
+     * Returns the heap for tenants: what remains after the garbage collector's reserve, the logs and the idle node, but
+     * at least a quarter of the heap.
+     */
     static long tenantHeapBytes(SluiceConfig config, long heapBytes) {
         LogSettings log = config.log();
         long logBytes = log.tailCacheBytes() + (long) log.inFlightEntries() * log.maxEntryBytes();
@@ -305,12 +311,12 @@ final class Relations {
         return Math.max(heapBytes / 4, heapBytes / 100 * BOUNDED_SHARE_PERCENT - ownBytes);
     }
 
-    /** Everything that is bounded in bytes, together. */
+    /** Checks that the sum of all caches and buffers with a size limit fits into the heap. */
     private void checkHeap() {
         LogSettings log = config.log();
         long tailBytes = (log.shards() + 1) * log.tailCacheBytes();
         long batchBytes = (log.shards() + 1L) * log.inFlightEntries() * log.maxEntryBytes();
-        // Of twice as much that may wait, what came from this node's clients is counted as theirs.
+        // Twice as much may be pending, but the part from this node's clients is counted in clientBytes.
         long pendingBytes = (long) log.shards() * config.groups().maxPendingBytesPerTenant();
         long clientBytes = config.gateway().clientMemoryBytes(resources.heapBytes());
         long sumBytes = tailBytes + batchBytes + pendingBytes + clientBytes;
@@ -359,7 +365,7 @@ final class Relations {
     }
 
     private void problem(String path, String message) {
-        Raw raw = raws.getOrDefault(path, Raw.of("", "default"));
+        RawValue raw = raws.getOrDefault(path, RawValue.of("", "default"));
         problems.add(new ConfigProblem(path, "\"" + raw.text() + "\"", raw.source(), message));
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.sluice.config.ConfigLoader;
-import io.sluice.config.Resources;
+import io.sluice.config.ProcessResources;
 import io.sluice.tenantmanager.api.Limits.Rate;
 import io.sluice.tenantmanager.spi.ClusterBuckets.ClusterBucket;
 import io.vertx.core.Promise;
@@ -16,19 +16,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class LateBucketsIT {
+final class PendingGridBucketsIT {
     private final Promise<HazelcastInstance> joined = Promise.promise();
 
     @Test
     void fewerThanHalfOfTheNodesAreThereUntilTheGridIsJoined() {
-        LateBuckets buckets = new LateBuckets(joined.future(), () -> 3, System::currentTimeMillis);
+        PendingGridBuckets buckets = new PendingGridBuckets(joined.future(), () -> 3, System::currentTimeMillis);
         assertThat(buckets.gridNodes()).isZero();
         assertThat(buckets.allNodes()).isEqualTo(3);
     }
 
     @Test
     void aBucketOpenedBeforeTheGridIsJoinedIsTheGridsAfterwardsWithTheRateOfThen() throws Exception {
-        LateBuckets buckets = new LateBuckets(joined.future(), () -> 1, System::currentTimeMillis);
+        PendingGridBuckets buckets = new PendingGridBuckets(joined.future(), () -> 1, System::currentTimeMillis);
         ClusterBucket early = buckets.open("acme/publish", new Rate(1, 10));
         assertThatThrownBy(() -> early.settle(0, 1).toCompletableFuture().join())
                 .isInstanceOf(CompletionException.class)
@@ -38,7 +38,7 @@ final class LateBucketsIT {
                         .join())
                 .isInstanceOf(CompletionException.class);
         HazelcastInstance grid = Hazelcast.newHazelcastInstance(Grid.hazelcast(new ConfigLoader()
-                .load(null, Map.of(), List.of("--grid-port", "0"), Resources.ofHeap(512L << 20))
+                .load(null, Map.of(), List.of("--grid-port", "0"), ProcessResources.ofHeap(512L << 20))
                 .config()
                 .cluster()));
         try {

@@ -6,11 +6,14 @@ import io.sluice.cli.access.AdminApi;
 import io.sluice.protocol.MappedNames;
 import java.util.Map;
 
-/** Lets a file name a queue as its client does, and as lists show it. */
-final class GivenNames {
-    private GivenNames() {}
+/** Lets a definition file name a queue by the name that its client uses, which is also the name that lists show. */
+final class ClientQueueNames {
+    private ClientQueueNames() {}
 
-    /** Puts the derived names of defined queues into the document. Any other invalid name may be a typing error. */
+    /**
+     * Replaces each client's name in the document by the name that is derived from it, if a defined queue has the
+     * derived name. Any other invalid name stays, because it may be a typing error.
+     */
     static ObjectNode resolve(ObjectNode document, JsonNode before) {
         Map<String, JsonNode> groups = ApplyPlanner.byName(before.path("groups"));
         for (JsonNode group : document.path("groups")) {

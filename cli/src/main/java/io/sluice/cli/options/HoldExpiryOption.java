@@ -1,24 +1,30 @@
 package io.sluice.cli.options;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sluice.cli.terminal.Figures;
+import io.sluice.cli.terminal.NumberText;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option of commands that bring messages back, and what those commands say about expiry. */
-public final class HoldExpiry {
+/** The option {@code --hold-expiry} of the commands that undelete or import messages, and their report on expiry. */
+public final class HoldExpiryOption {
     private static final int MOST_NAMED = 5;
 
     @Option(names = "--hold-expiry", description = "keep expired messages until you run `sluice expiry release`")
     private boolean hold;
 
-    /** Adds nothing unless it is set, since older nodes refuse parameters that they do not know. */
+    /**
+     * Adds the query parameter to the path, but only if the option is set, because older nodes reject unknown
+     * parameters.
+     */
     public String addTo(String path) {
         return hold ? path + (path.contains("?") ? "&" : "?") + "holdExpiry=true" : path;
     }
 
-    /** To append to a line about this answer. Empty if nothing is overdue or held. */
+    /**
+     * Returns the response's report on expiry, to append to a line of output. It is empty if no message is overdue and
+     * no queue has an expiry hold.
+     */
     public static String describe(JsonNode answer) {
         JsonNode report = answer.path("expiry");
         long expiring = report.path("expiring").asLong();
@@ -26,14 +32,14 @@ public final class HoldExpiry {
         StringBuilder text = new StringBuilder();
         if (expiring > 0) {
             text.append("; %s messages have expired, and leave their queues without --hold-expiry (%s)"
-                    .formatted(Figures.count(expiring), expiringQueues(report)));
+                    .formatted(NumberText.count(expiring), expiringQueues(report)));
         }
         if (report.path("heldQueues").asLong() > 0) {
             text.append("; expiry is held in %s queues, with %s expired messages, until `sluice expiry release`"
-                    .formatted(report.path("heldQueues"), Figures.count(kept)));
+                    .formatted(report.path("heldQueues"), NumberText.count(kept)));
         } else if (kept > 0) {
             text.append("; %s messages would have expired meanwhile, and keep the time that they had left"
-                    .formatted(Figures.count(kept)));
+                    .formatted(NumberText.count(kept)));
         }
         if (!report.path("complete").asBoolean(true)) {
             text.append("; a shard did not report its expired messages: see `sluice expiry list`");

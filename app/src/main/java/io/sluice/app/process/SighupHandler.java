@@ -7,14 +7,17 @@ import java.lang.invoke.MethodType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles SIGHUP, which would end the JVM. By reflection, since the compiler warns of each use of the JDK's API. */
-public final class Hangup {
-    private static final Logger LOG = LoggerFactory.getLogger(Hangup.class);
+/**
+ * Installs a handler for SIGHUP, which would otherwise stop the JVM. It uses reflection, because the compiler warns of
+ * each use of {@code sun.misc.Signal}.
+ */
+public final class SighupHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(SighupHandler.class);
 
-    private Hangup() {}
+    private SighupHandler() {}
 
-    /** Replaces the action before. Does nothing on a system without the signal. */
-    public static void runs(Runnable action) {
+    /** Runs the action on each SIGHUP, instead of any earlier action. Does nothing on a system without that signal. */
+    public static void install(Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");

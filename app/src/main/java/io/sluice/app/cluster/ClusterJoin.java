@@ -6,11 +6,11 @@ import io.sluice.app.folder.DataFolder;
 import io.sluice.app.grid.Grid;
 import io.sluice.app.grid.GridBuckets;
 import io.sluice.app.grid.GridWatch;
-import io.sluice.app.grid.LateBuckets;
 import io.sluice.app.grid.NodeCount;
+import io.sluice.app.grid.PendingGridBuckets;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.start.ClosingStack;
-import io.sluice.app.start.Lost;
+import io.sluice.app.start.DeclaredLoss;
 import io.sluice.app.start.StartRefused;
 import io.sluice.app.start.StartStep;
 import io.sluice.app.tls.ClusterTls;
@@ -33,18 +33,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a node's start that connect it to other nodes: bus, grid, membership and shared rate limits.
- *
+ * Runs the steps of a node's start that connect it to other nodes: the event bus, Hazelcast, the membership and the
+ * shared rate limits.
  * <p><em>Confined to:</em> the thread of {@code NodeStarter}.
  */
-public final class ClusterEntry {
+public final class ClusterJoin {
     private final SluiceConfig config;
     private final Membership membership;
-    private final Lost lost;
+    private final DeclaredLoss lost;
     private final ClusterClock clock;
     private final ClosingStack parts;
 
-    public ClusterEntry(SluiceConfig config, Membership membership, Lost lost, ClusterClock clock, ClosingStack parts) {
+    public ClusterJoin(
+            SluiceConfig config, Membership membership, DeclaredLoss lost, ClusterClock clock, ClosingStack parts) {
         this.config = config;
         this.membership = membership;
         this.lost = lost;
@@ -68,7 +69,7 @@ public final class ClusterEntry {
         return vertx;
     }
 
-    /** Ids of all nodes, this one among them. */
+    /** Returns a supplier of the ids of all nodes, including this node. */
     public Supplier<List<String>> nodes(Vertx vertx) {
         return membership.isAlone() ? membership::nodes : Grid.directory(vertx)::getNodes;
     }
@@ -86,12 +87,16 @@ public final class ClusterEntry {
         return reports;
     }
 
-    /** A node alone counts rates by itself; those of a cluster hold over all its nodes. */
+    /**
+     * Returns the source of tokens for rate limits. A single node uses local buckets. The nodes of a cluster lease
+     * tokens from shared buckets, so that a limit applies to all nodes together.
+     */
     public TokenSource tokens(Vertx vertx, ReadableMeters meters, ClusterReports reports) {
         if (membership.isAlone()) {
             return TenantManager.localTokens();
         }
-        LateBuckets buckets = new LateBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
+        PendingGridBuckets buckets =
+                new PendingGridBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
         return parts.add("rate limits", TenantManager.leasedTokens(buckets, meters));
     }
 
@@ -116,7 +121,8 @@ public final class ClusterEntry {
         if (withoutZstd != null) {
             throw new StartRefused(withoutZstd);
         }
-        // A hold comes too late for a node that joins with an empty folder.
+        // A version hold does not apply to a node that joins with an empty data directory: it takes the cluster's
+        // version.
         data.allow(map.version());
         if (tenants.storageKeys().isEnabled()) {
             ClusterSecret.warnIfBesideData(config.cluster().secretKey(), data.path());
@@ -127,7 +133,10 @@ public final class ClusterEntry {
         return map;
     }
 
-    /** Last: the logs elect their leaders, or catch up, while it takes its time. */
+    /**
+     * Waits until this node has joined Hazelcast. This is the last step, so that the logs can elect their leaders or
+     * catch up during the slow join.
+     */
     public void joinGrid(Vertx vertx, ReadableMeters meters, NodeCount nodes) throws IOException {
         if (membership.isAlone()) {
             return;
@@ -143,7 +152,10 @@ public final class ClusterEntry {
         tenants.follow(controlLeaderHeard(tenants, cluster), cluster::controlIndex);
     }
 
-    /** A learner is told of no election, so it goes by what the leader's node says of itself. */
+    /**
+     * Returns a check of whether this node is in contact with the control shard's leader. A learner is not notified of
+     * elections, so it relies on the report of the leader's node.
+     */
     private BooleanSupplier controlLeaderHeard(TenantManager tenants, ClusterOverview cluster) {
         ReplicatedLog log = tenants.controlLog();
         return () -> tenants.clusterMap().controlVoters().contains(membership.self())

@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Keeps the placement of shards on this node as the control shard has it. <em>Confined to:</em> one thread at a time,
- * which may block.
+ * Applies the control shard's {@link ClusterMap} to this node: the addresses of the members, the known shards, and the
+ * {@link Placement} of the replicas. <em>Confined to:</em> one thread at a time, which may block.
  */
-public final class ShardFollower {
+public final class ClusterMapApplier {
     private final LogNode logs;
     private final KnownShards known;
     private final Placement placement = new Placement(List.of());
 
-    public ShardFollower(Path dataFolder, String self, LogNode logs) {
+    public ClusterMapApplier(Path dataFolder, String self, LogNode logs) {
         this.logs = logs;
         this.known = new KnownShards(dataFolder, self, logs);
     }
@@ -30,7 +30,7 @@ public final class ShardFollower {
         return placement;
     }
 
-    /** Afterwards the shards can be opened as placed. */
+    /** Applies the map. Afterwards the caller can open the shards that the placement assigns to this node. */
     public void follow(ClusterMap map) throws IOException {
         for (ClusterMap.Member member : map.members()) {
             if (!member.host().isEmpty()) {
@@ -41,7 +41,10 @@ public final class ShardFollower {
         placement.update(map.replicas(), changing(map));
     }
 
-    /** Shards whose holders change. A shard that is forming is not among them: all its holders vote from the start. */
+    /**
+     * Returns the former nodes of each shard whose replicas are moving. A shard that is still forming is left out,
+     * because all its replicas vote from the start.
+     */
     private static Map<Integer, List<String>> changing(ClusterMap map) {
         return IntStream.range(0, map.usableShards())
                 .filter(shard -> map.unsettled().contains(ClusterMap.log(shard)))

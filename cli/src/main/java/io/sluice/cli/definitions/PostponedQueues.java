@@ -15,15 +15,15 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Finds the queues of a group that hand an option over to a policy, or get a dead-letter route whose exchange the
- * same run creates or binds. Such a queue keeps its old definition until the policies or the routing are in place.
- * Otherwise it would have no route for a moment, and drop its dead letters.
- *
- * @param known the group as it is, or a missing node
+ * Finds the queues of a group whose change must be postponed within a run of {@code apply}. These queues leave an
+ * option to a policy, or get a dead-letter route whose exchange the same run creates or binds. Such a queue keeps its
+ * old definition until the policies or the routing are in place. Otherwise it would have no route for a moment, and
+ * drop its dead letters.
+ * @param known the group's present definition, or a missing node
  * @param wanted the group as its file declares it
- * @param unrouted the queues with a new dead-letter exchange or key, whose exchange this run creates or binds
+ * @param unrouted the queues with a new dead-letter exchange or routing key, whose exchange this run creates or binds
  */
-record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
+record PostponedQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
     private static final String QUEUES = "queues";
 
     private static final Map<QueueOption<?>, PolicyKey> KEYS = Map.of(
@@ -42,7 +42,7 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
      * @param before the tenant's present definition
      * @param routing returns the present routing of a group; called only if a dead-letter exchange or key changes
      */
-    static HeldQueues of(JsonNode before, JsonNode wanted, Function<JsonNode, GroupRouting> routing) {
+    static PostponedQueues of(JsonNode before, JsonNode wanted, Function<JsonNode, GroupRouting> routing) {
         JsonNode known = ApplyPlanner.byName(before.path("groups"))
                 .getOrDefault(wanted.path("name").asText(), AdminApi.JSON.missingNode());
         String option = QueueOption.DEAD_LETTER_EXCHANGE.label();
@@ -61,7 +61,7 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
         if (!exchanges.isEmpty()) {
             exchanges.values().retainAll(newlyRouted(wanted, routing.apply(known)));
         }
-        return new HeldQueues(known, wanted, exchanges.keySet());
+        return new PostponedQueues(known, wanted, exchanges.keySet());
     }
 
     /** Returns the exchanges that the run creates, or from which it adds a binding. */
@@ -75,12 +75,12 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
         return names;
     }
 
-    /** Returns all held queues. */
+    /** Returns the names of all postponed queues. */
     Set<String> names() {
         return select(unrouted);
     }
 
-    /** Returns the held queues that hand an option over to a policy. */
+    /** Returns the names of the postponed queues that leave an option to a policy. */
     Set<String> awaitingPolicies() {
         return select(Set.of());
     }
@@ -118,7 +118,7 @@ record HeldQueues(JsonNode known, JsonNode wanted, Set<String> unrouted) {
     }
 
     /** Gives these queues of a request's group their present definitions. */
-    void holdIn(JsonNode group, Set<String> names) {
+    void postponeIn(JsonNode group, Set<String> names) {
         replace(group, known, names);
     }
 

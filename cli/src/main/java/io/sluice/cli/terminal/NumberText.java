@@ -2,19 +2,19 @@ package io.sluice.cli.terminal;
 
 import java.util.Locale;
 
-/** Numbers as people read them. */
-public final class Figures {
+/** Formats counts and durations for people. */
+public final class NumberText {
     private static final long MINUTE_S = 60;
     private static final long HOUR_S = 3_600;
     private static final long DAY_S = 86_400;
 
-    private Figures() {}
+    private NumberText() {}
 
     public static String count(long count) {
         return String.format(Locale.ROOT, "%,d", count);
     }
 
-    /** The two largest units of a length of time, for example {@code 3 min 20 s}. */
+    /** Formats a duration with its two largest units, for example {@code 3 min 20 s}. */
     public static String duration(long ms) {
         long s = (ms + 500) / 1_000;
         if (ms < 1_000) {
@@ -29,7 +29,7 @@ public final class Figures {
         return s / DAY_S + " d" + rest(s % DAY_S / HOUR_S, " h");
     }
 
-    /** The same for a cell of a table, for example {@code 3m20s}. */
+    /** Formats a duration for a table cell, for example {@code 3m20s}. */
     static String age(long ms) {
         return duration(ms).replace("min", "m").replace(" ", "");
     }
