@@ -11,7 +11,8 @@ import io.vertx.core.Future;
 /**
  * Creates one queue, and its group if that is missing, for a client of an adapter (ADR 0294). Each method performs one
  * attempt. The adapter retries with a {@link QueueChangeScheduler} or with {@link GatewayRequests#administer}. Retries
- * of {@link #attempt} and {@link #checkQuota} must use the same instance. <em>Confined to:</em> the client's event loop.
+ * of {@link #attempt} and {@link #checkQuota} must use the same instance. <em>Confined to:</em> the client's event
+ * loop.
  */
 public final class QueueCreation {
     private final Directory directory;
