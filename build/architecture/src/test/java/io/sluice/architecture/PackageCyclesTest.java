@@ -17,7 +17,7 @@ final class PackageCyclesTest {
     private static final class Packages implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return Module.BENCHMARK.owns(type) ? SliceIdentifier.ignore() : SliceIdentifier.of(type.getPackageName());
+            return SliceIdentifier.of(type.getPackageName());
         }
 
         @Override

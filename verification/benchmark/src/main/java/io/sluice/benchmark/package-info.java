@@ -1,4 +1,7 @@
-/** Benchmarks and the load generator. */
+/**
+ * The entry point of {@code ./sluice bench}. The benchmarks are in one package for each subject. They build on {@code
+ * measure}, {@code machine}, {@code nodes}, {@code load}, {@code drivers} and {@code brokers}.
+ */
 @NullMarked
 package io.sluice.benchmark;
 

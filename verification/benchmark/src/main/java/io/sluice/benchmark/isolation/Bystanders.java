@@ -1,6 +1,6 @@
 package io.sluice.benchmark.isolation;
 
-import io.sluice.benchmark.StolenTime;
+import io.sluice.benchmark.measure.StolenTime;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;

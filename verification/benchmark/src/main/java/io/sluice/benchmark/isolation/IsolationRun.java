@@ -1,6 +1,6 @@
 package io.sluice.benchmark.isolation;
 
-import io.sluice.benchmark.Options;
+import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.isolation.attack.AttackKind;
 import io.sluice.benchmark.isolation.attack.Order;
 import io.vertx.core.json.JsonObject;

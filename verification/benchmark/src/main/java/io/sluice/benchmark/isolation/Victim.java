@@ -1,7 +1,7 @@
 package io.sluice.benchmark.isolation;
 
-import io.sluice.benchmark.DeliveryChecker;
-import io.sluice.benchmark.Numbered;
+import io.sluice.benchmark.load.DeliveryChecker;
+import io.sluice.benchmark.load.Numbered;
 import io.sluice.client.BatchHandler;
 import io.sluice.client.ClientListener;
 import io.sluice.client.ClientOptions;

@@ -2,7 +2,7 @@ package io.sluice.benchmark.isolation.attack;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sluice.benchmark.SqsCaller;
+import io.sluice.benchmark.drivers.SqsCaller;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

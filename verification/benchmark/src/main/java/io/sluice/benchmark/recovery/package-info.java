@@ -1,0 +1,5 @@
+/** Benchmarks that kill a node under load, and measure the restart or the failover. */
+@NullMarked
+package io.sluice.benchmark.recovery;
+
+import org.jspecify.annotations.NullMarked;
