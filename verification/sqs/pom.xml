@@ -36,6 +36,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Only for the package io.sluice.benchmark.drivers. This module declares the client libraries that it uses. -->
+      <groupId>io.sluice</groupId>
+      <artifactId>sluice-benchmark</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.sluice</groupId>
       <artifactId>sluice-test-support</artifactId>
     </dependency>

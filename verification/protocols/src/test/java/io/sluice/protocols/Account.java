@@ -1,5 +1,7 @@
 package io.sluice.protocols;
 
+import io.sluice.benchmark.drivers.SqsSdk;
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
@@ -12,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
 /** A tenant without limits, a key that may publish, consume and manage everywhere, and their nodes. */
@@ -116,11 +116,8 @@ public final class Account implements AutoCloseable {
     }
 
     static SqsClient sqs(AwsBasicCredentials credentials, int port) {
-        return SqsClient.builder()
-                .endpointOverride(URI.create("http://" + HOST + ":" + port))
-                .region(Region.EU_WEST_1)
-                .credentialsProvider(StaticCredentialsProvider.create(credentials))
-                .build();
+        URI endpoint = URI.create("http://" + HOST + ":" + port);
+        return SqsSdk.builder(new SqsCredentials(endpoint, credentials.accessKeyId(), credentials.secretAccessKey())).build();
     }
 
     AwsBasicCredentials newSigningKey(String keyName, String group, String... permissions) throws IOException {

@@ -1,5 +1,6 @@
 package io.sluice.protocols;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -148,10 +149,8 @@ class BufferLeaksIT {
     @Test
     void amqp091() throws Exception {
         try (CuttingProxy proxy = new CuttingProxy(account.port("amqp"), CUT_AFTER_BYTES)) {
-            ConnectionFactory factory = new ConnectionFactory();
-            factory.setUri(account.url("amqp"));
+            ConnectionFactory factory = RabbitLogin.factory(account.url("amqp"));
             factory.setPort(proxy.port());
-            factory.setAutomaticRecoveryEnabled(false);
             Channel channel = factory.newConnection().createChannel();
             channel.basicConsume("cut", false, (tag, got) -> {}, tag -> {});
             publishUntilCut(proxy, body -> channel.basicPublish("", "cut", null, body.getBytes(UTF_8)));

@@ -1,5 +1,6 @@
 package io.sluice.protocols;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -313,13 +314,10 @@ final class LoginsIT {
     }
 
     private static ConnectionFactory rabbit(Account account, String password, int node) {
-        ConnectionFactory factory = new ConnectionFactory();
+        ConnectionFactory factory = RabbitLogin.factory(account.name(), password);
         factory.setHost(Account.HOST);
         factory.setPort(account.port("amqp", node));
-        factory.setUsername(account.name());
-        factory.setPassword(password);
         factory.setHandshakeTimeout(60_000);
-        factory.setAutomaticRecoveryEnabled(false);
         return factory;
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.protocols;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -123,9 +124,7 @@ class TurnedAwayIT {
     }
 
     private static ConnectionFactory rabbit(Account account) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(account.url("amqp"));
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(account.url("amqp"));
         return factory;
     }
 

@@ -1,5 +1,7 @@
 package io.sluice.sqs;
 
+import io.sluice.benchmark.drivers.SqsSdk;
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.local.LocalCluster;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;
@@ -7,8 +9,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.util.concurrent.atomic.AtomicInteger;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.SqsClientBuilder;
@@ -71,9 +71,6 @@ record SqsAccess(URI endpoint, String accessKeyId, String secret) {
     }
 
     SqsClientBuilder builder() {
-        return SqsClient.builder()
-                .endpointOverride(endpoint)
-                .region(Region.EU_WEST_1)
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKeyId, secret)));
+        return SqsSdk.builder(new SqsCredentials(endpoint, accessKeyId, secret));
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.systemtests;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import static io.sluice.systemtests.SafeChangeTable.FILE;
 import static io.sluice.systemtests.SafeChangeTable.harmless;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,9 +44,7 @@ class SafeChangesIT {
     private Cli cli;
 
     static Connection connect(Tenant tenant) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(tenant.amqpUrl());
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(tenant.amqpUrl());
         return factory.newConnection();
     }
 

@@ -1,5 +1,6 @@
 package io.sluice.systemtests;
 
+import io.sluice.benchmark.drivers.KafkaLogin;
 import static io.sluice.systemtests.Answers.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -196,15 +197,7 @@ record StoredKafka(JsonObject notes) implements Stored {
     }
 
     static Map<String, Object> settings(LocalNode node, Stored tenant) {
-        return new HashMap<>(Map.of(
-                "bootstrap.servers",
-                node.address("kafka").replaceFirst(".*//", ""),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "PLAIN",
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
-                        .formatted(tenant.name(), tenant.notes().getString("key"))));
+        String server = node.address("kafka").replaceFirst(".*//", "");
+        return new HashMap<>(KafkaLogin.settings(server, tenant.name(), tenant.notes().getString("key")));
     }
 }

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.age;
 
+import io.sluice.benchmark.drivers.KafkaLogin;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,16 +33,8 @@ final class AgeKafka implements AgeProtocol {
     }
 
     private static Map<String, Object> settings(Login login) {
-        Map<String, Object> settings = new HashMap<>();
-        settings.put(
-                "bootstrap.servers",
-                login.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(",")));
-        settings.put("security.protocol", "SASL_PLAINTEXT");
-        settings.put("sasl.mechanism", "PLAIN");
-        settings.put(
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s/g\" password=\"%s\";"
-                        .formatted(login.tenant(), login.key()));
+        String servers = login.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(","));
+        Map<String, Object> settings = new HashMap<>(KafkaLogin.settings(servers, login.tenant() + "/g", login.key()));
         settings.put("enable.metrics.push", false);
         settings.put("metric.reporters", "");
         return settings;

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.age;
 
+import io.sluice.benchmark.drivers.PahoLogin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,12 +61,9 @@ final class AgeMqtt implements AgeProtocol {
         Map<String, AgeQueue> byTopic = new HashMap<>();
         consumed.forEach(queue -> byTopic.put(PREFIX + queue.name, queue));
         client.setCallback(new Listener(byTopic, login.lost()));
-        MqttConnectOptions options = new MqttConnectOptions();
-        options.setUserName(login.tenant());
-        options.setPassword(login.key().toCharArray());
+        MqttConnectOptions options = PahoLogin.options(login.tenant(), login.key());
         options.setCleanSession(clean);
         options.setMaxInflight(MAX_IN_FLIGHT);
-        options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
         try {
             client.connect(options).waitForCompletion(TIMEOUT_MS);
             for (String topic : byTopic.keySet()) {

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.age;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -20,11 +21,8 @@ final class AgeRabbit implements AgeProtocol {
     private static final int TIMEOUT_MS = 15_000;
 
     private static Connection connect(Login login) throws IOException, TimeoutException {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUsername(login.tenant());
-        factory.setPassword(login.key());
+        ConnectionFactory factory = RabbitLogin.factory(login.tenant(), login.key());
         factory.setVirtualHost(login.tenant() + "/g");
-        factory.setAutomaticRecoveryEnabled(false);
         factory.setChannelRpcTimeout(TIMEOUT_MS);
         Connection connection = factory.newConnection(Address.parseAddresses(login.address("amqp")));
         connection.addShutdownListener(cause -> login.lost().run());

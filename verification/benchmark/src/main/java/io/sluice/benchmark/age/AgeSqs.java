@@ -1,5 +1,6 @@
 package io.sluice.benchmark.age;
 
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.benchmark.drivers.SqsCaller;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -22,7 +23,7 @@ final class AgeSqs implements AgeProtocol {
     private static SqsCaller connect(Login login, int connections) {
         URI endpoint = URI.create(login.nodes().get(0).http());
         return new SqsCaller(
-                login.vertx(), new SqsCaller.Access(endpoint, login.accessKeyId(), login.key()), connections);
+                login.vertx(), new SqsCredentials(endpoint, login.accessKeyId(), login.key()), connections);
     }
 
     private static JsonObject parameters(Login login, AgeQueue queue) {

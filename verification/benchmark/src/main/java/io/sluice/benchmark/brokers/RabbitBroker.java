@@ -1,5 +1,6 @@
 package io.sluice.benchmark.brokers;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.nodes.Server;
 import com.rabbitmq.client.Connection;
@@ -66,9 +67,7 @@ public final class RabbitBroker implements AutoCloseable {
 
     /** To any broker, which may still be starting. */
     public static Connection connect(String url) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(url);
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(url);
         long startNs = System.nanoTime();
         while (true) {
             try {

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.heap;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.benchmark.drivers.MqttSocket;
 import io.sluice.benchmark.nodes.Server;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -172,10 +173,7 @@ final class GrowingTenant {
     }
 
     private void bind(int count) throws IOException, TimeoutException {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUsername(tenant);
-        factory.setPassword(key);
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(tenant, key);
         factory.setChannelRpcTimeout(TIMEOUT_MS);
         try (var connection =
                 factory.newConnection(Address.parseAddresses(server.node().address("amqp")))) {

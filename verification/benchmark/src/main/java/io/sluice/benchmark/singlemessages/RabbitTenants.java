@@ -1,5 +1,6 @@
 package io.sluice.benchmark.singlemessages;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.benchmark.brokers.RabbitBroker;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -43,9 +44,7 @@ final class RabbitTenants implements TenantBroker {
     }
 
     private Channel open(int tenant) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(broker.url(tenant % VHOST_COUNT));
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(broker.url(tenant % VHOST_COUNT));
         factory.setSharedExecutor(handlers);
         factory.netty().eventLoopGroup(loop);
         Connection connection = factory.newConnection();

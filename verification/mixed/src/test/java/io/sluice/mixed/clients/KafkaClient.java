@@ -1,15 +1,14 @@
 package io.sluice.mixed.clients;
 
+import io.sluice.benchmark.drivers.KafkaFrames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sluice.client.Delivery;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Result;
 import io.sluice.mixed.run.Target;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,9 +24,6 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -35,7 +31,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +48,10 @@ public final class KafkaClient implements Client {
                 door.address("kafka").getHost(), door.address("kafka").getPort());
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MS);
-        String token = "\0" + door.login().tenant() + "/" + door.group() + "\0"
-                + door.login().secret();
+        String user = door.login().tenant() + "/" + door.group();
         ask(new ApiVersionsRequestData().setClientSoftwareName("mixed"), 3);
-        ask(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
-        if (!call(new SaslAuthenticateRequestData().setAuthBytes(token.getBytes(UTF_8)), 1)
+        ask(KafkaFrames.handshake(), 1);
+        if (!call(KafkaFrames.authenticate(user, door.login().secret()), 1)
                 .done()) {
             socket.close();
             throw new IOException("the login is refused");
@@ -65,13 +59,8 @@ public final class KafkaClient implements Client {
     }
 
     AbstractResponse ask(ApiMessage request, int version) throws IOException {
-        RequestHeader header = new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "mixed", ++lastId);
-        ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), request, header.apiVersion());
-        ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + bytes.remaining());
-        socket.getOutputStream()
-                .write(frame.putInt(bytes.remaining()).put(bytes).array());
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        AbstractResponse answer = AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
+        RequestHeader header = KafkaFrames.header(request, version, "mixed", ++lastId);
+        AbstractResponse answer = KafkaFrames.exchange(socket, header, request);
         if (answer.errorCounts().containsKey(Errors.UNKNOWN_SERVER_ERROR)) {
             throw new Finding(Finding.Rule.NODES, header.apiKey() + " answers UNKNOWN_SERVER_ERROR: " + answer);
         }

@@ -1,5 +1,6 @@
 package io.sluice.mixed.clients;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.rabbitmq.client.AMQP;
@@ -31,13 +32,10 @@ public final class RabbitClient implements Client {
     }
 
     RabbitClient(Door door) throws IOException, TimeoutException {
-        ConnectionFactory factory = new ConnectionFactory();
+        ConnectionFactory factory = RabbitLogin.factory(door.login().tenant(), door.login().secret());
         factory.setHost(door.address("amqp").getHost());
         factory.setPort(door.address("amqp").getPort());
-        factory.setUsername(door.login().tenant());
-        factory.setPassword(door.login().secret());
         factory.setVirtualHost(door.login().tenant() + "/" + door.group());
-        factory.setAutomaticRecoveryEnabled(false);
         factory.setChannelRpcTimeout(TIMEOUT_MS);
         factory.useBlockingIo();
         factory.setSocketConfigurator(opened -> {

@@ -1,5 +1,6 @@
 package io.sluice.protocols.alerts;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.DeliveryHandler;
@@ -100,10 +101,7 @@ final class FaultyTeam implements AutoCloseable {
     }
 
     com.rabbitmq.client.Connection rabbit(String key) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(
-                "amqp://" + account.name() + ":" + key + "@" + account.node().address("amqp"));
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory("amqp://" + account.name() + ":" + key + "@" + account.node().address("amqp"));
         com.rabbitmq.client.Connection connection = factory.newConnection();
         keep(connection::abort);
         return connection;

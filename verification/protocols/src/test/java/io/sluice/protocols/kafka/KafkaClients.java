@@ -1,5 +1,6 @@
 package io.sluice.protocols.kafka;
 
+import io.sluice.benchmark.drivers.KafkaLogin;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.NodeTls;
 import java.util.List;
@@ -18,10 +19,8 @@ public final class KafkaClients {
     /** The addresses of all nodes and the login; all else is the client's default. */
     public static Properties properties(Account account, String... settings) {
         Properties all = new Properties();
-        all.setProperty("bootstrap.servers", bootstrap(account));
-        all.setProperty("security.protocol", "SASL_PLAINTEXT");
-        all.setProperty("sasl.mechanism", "PLAIN");
-        return with(with(all, login(account.name(), account.key())), settings);
+        all.putAll(KafkaLogin.settings(bootstrap(account), account.name(), account.key()));
+        return with(all, settings);
     }
 
     /** For the TLS port. In the cluster, that is behind {@code SharedNodes.BALANCER}. */
@@ -38,8 +37,7 @@ public final class KafkaClients {
 
     /** The setting for another user or key. */
     public static String login(String user, String password) {
-        return "sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required"
-                + " username=\"%s\" password=\"%s\";".formatted(user, password);
+        return "sasl.jaas.config=" + KafkaLogin.jaasConfig(user, password);
     }
 
     public static String bootstrap(Account account) {

@@ -1,5 +1,6 @@
 package io.sluice.protocols.mqtt;
 
+import io.sluice.benchmark.drivers.PahoLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sluice.protocols.Account;
@@ -23,15 +24,12 @@ final class PahoDevice implements MqttCallback, AutoCloseable {
 
     /** @param urls tried in this order, also when it reconnects */
     PahoDevice(Account account, String... urls) throws Exception {
-        MqttConnectOptions options = new MqttConnectOptions();
-        options.setUserName(account.name());
-        options.setPassword(account.key().toCharArray());
+        MqttConnectOptions options = PahoLogin.options(account.name(), account.key());
         options.setServerURIs(urls);
         options.setCleanSession(false);
         options.setAutomaticReconnect(true);
         options.setMaxReconnectDelay(1000);
         options.setMaxInflight(1000);
-        options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
         if (urls[0].startsWith("ssl")) {
             options.setSocketFactory(NodeTls.context().getSocketFactory());
         }

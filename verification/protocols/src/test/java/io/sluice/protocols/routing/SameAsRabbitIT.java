@@ -1,5 +1,6 @@
 package io.sluice.protocols.routing;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
@@ -95,9 +96,7 @@ class SameAsRabbitIT {
     }
 
     static Connection connect(String url) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri(url);
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(url);
         factory.setChannelRpcTimeout(60_000);
         return Eventually.gets(factory::newConnection);
     }

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.adapters.kafka;
 
+import io.sluice.benchmark.drivers.KafkaLogin;
 import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.brokers.KafkaBroker;
 import io.sluice.benchmark.brokers.KafkaLibrary;
@@ -163,17 +164,7 @@ public final class KafkaBench implements Callable<Integer> {
     }
 
     private static Map<String, String> newLogin(Server server, String tenant, String plan) throws IOException {
-        String login = "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + tenant
-                + "\" password=\"" + server.onboardOnPlan(tenant, plan) + "\";";
-        return Map.of(
-                "bootstrap.servers",
-                server.node().address("kafka"),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "PLAIN",
-                "sasl.jaas.config",
-                login);
+        return KafkaLogin.settings(server.node().address("kafka"), tenant, server.onboardOnPlan(tenant, plan));
     }
 
     private void switchCompressionOn(Server server, @Nullable Server other) throws IOException {

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.adapters.sqs;
 
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.brokers.ElasticMq;
 import io.sluice.benchmark.measure.Medians;
@@ -8,7 +9,6 @@ import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.drivers.SqsCaller;
 import io.sluice.benchmark.measure.Warmup;
-import io.sluice.benchmark.drivers.SqsCaller.Access;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -86,7 +86,7 @@ public final class SqsBench implements Callable<Integer> {
     private final Vertx vertx = Vertx.vertx();
 
     /** One of the servers that are measured in turn. */
-    private record Contender(String name, Access access, LongSupplier cpuNs, boolean hasHealth) {}
+    private record Contender(String name, SqsCredentials access, LongSupplier cpuNs, boolean hasHealth) {}
 
     @Override
     public Integer call() throws Exception {
@@ -114,7 +114,7 @@ public final class SqsBench implements Callable<Integer> {
             List<Contender> contenders = new ArrayList<>();
             contenders.add(new Contender("Sluice", onboard(server), server::cpuNs, true));
             if (peer != null) {
-                contenders.add(new Contender("ElasticMQ", new Access(peer.endpoint(), "x", "x"), peer::cpuNs, false));
+                contenders.add(new Contender("ElasticMQ", new SqsCredentials(peer.endpoint(), "x", "x"), peer::cpuNs, false));
             }
             Warmup.rounds(warmupRuns, () -> measureAll(contenders, new Medians("warm-up")));
             for (int run = 1; run <= options.runs(); run++) {
@@ -135,14 +135,14 @@ public final class SqsBench implements Callable<Integer> {
         }
     }
 
-    private static Access onboard(Server server) throws IOException {
+    private static SqsCredentials onboard(Server server) throws IOException {
         String unused = server.onboard("bench", List.of(), new JsonObject());
         JsonObject key = new JsonObject()
                 .put("name", "sdk")
                 .put("permissions", JsonArray.of("publish:*/*", "consume:*/*", "manage:*/*"))
                 .put("signing", new JsonObject().put("group", "bench"));
         JsonObject made = new JsonObject(server.node().admin("POST", "/v1/tenants/bench/keys", key.encode()));
-        return new Access(
+        return new SqsCredentials(
                 URI.create(server.node().http()),
                 made.getJsonObject("signing").getString("accessKeyId"),
                 made.getString("key"));
@@ -193,7 +193,7 @@ public final class SqsBench implements Callable<Integer> {
     }
 
     /** Long polls of empty queues, each begun again as soon as it ends. */
-    private void wait(Server server, Access access, Medians medians) throws Exception {
+    private void wait(Server server, SqsCredentials access, Medians medians) throws Exception {
         SqsCaller caller = new SqsCaller(vertx, access, polls);
         List<JsonObject> wishes = new ArrayList<>();
         for (int i = 0; i < queues; i++) {

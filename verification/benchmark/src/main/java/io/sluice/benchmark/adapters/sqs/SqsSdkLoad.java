@@ -1,6 +1,7 @@
 package io.sluice.benchmark.adapters.sqs;
 
-import io.sluice.benchmark.drivers.SqsCaller.Access;
+import io.sluice.benchmark.drivers.SqsSdk;
+import io.sluice.benchmark.drivers.SqsCredentials;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -10,9 +11,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
@@ -30,13 +28,8 @@ final class SqsSdkLoad implements AutoCloseable {
     private final AtomicLong deleted = new AtomicLong();
 
     /** @param requests at a time, each on a thread of its own */
-    SqsSdkLoad(Access access, int requests, int sizeBytes) {
-        this.sqs = SqsClient.builder()
-                .endpointOverride(access.endpoint())
-                .region(Region.EU_WEST_1)
-                .credentialsProvider(StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(access.accessKeyId(), access.secret())))
-                .build();
+    SqsSdkLoad(SqsCredentials access, int requests, int sizeBytes) {
+        this.sqs = SqsSdk.builder(access).build();
         this.url = sqs.createQueue(request -> request.queueName("sdk")).queueUrl();
         this.requests = requests;
         this.body = "x".repeat(sizeBytes);

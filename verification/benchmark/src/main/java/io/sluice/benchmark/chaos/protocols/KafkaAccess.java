@@ -1,5 +1,7 @@
 package io.sluice.benchmark.chaos.protocols;
 
+import io.sluice.benchmark.drivers.KafkaLogin;
+import java.util.stream.Collectors;
 import io.sluice.local.LocalCluster;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,21 +15,10 @@ public final class KafkaAccess {
     private final Map<String, Object> common;
 
     public KafkaAccess(LocalCluster cluster, String user, String key) {
-        String login = "org.apache.kafka.common.security.plain.PlainLoginModule required"
-                + " username=\"%s\" password=\"%s\";".formatted(user, key);
-        common = Map.of(
-                "bootstrap.servers",
-                cluster.nodes().stream().map(node -> node.address("kafka")).toList(),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "PLAIN",
-                "sasl.jaas.config",
-                login,
-                "metric.reporters",
-                "",
-                "request.timeout.ms",
-                ProtocolClient.TIMEOUT_MS);
+        String servers = cluster.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(","));
+        common = new HashMap<>(KafkaLogin.settings(servers, user, key));
+        common.put("metric.reporters", "");
+        common.put("request.timeout.ms", ProtocolClient.TIMEOUT_MS);
     }
 
     /** It never gives a record up. Its batches are small, so that several of a partition are under way. */

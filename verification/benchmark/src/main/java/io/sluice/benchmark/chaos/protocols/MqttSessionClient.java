@@ -1,5 +1,6 @@
 package io.sluice.benchmark.chaos.protocols;
 
+import io.sluice.benchmark.drivers.PahoLogin;
 import io.sluice.local.LocalNode;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -19,7 +20,7 @@ public final class MqttSessionClient implements ProtocolClient, MqttCallback {
     private static final int QOS = 1;
 
     private final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
-    private final MqttConnectOptions options = new MqttConnectOptions();
+    private final MqttConnectOptions options;
     private final String url;
     private @Nullable MqttClient client;
     private int unackedId;
@@ -28,9 +29,7 @@ public final class MqttSessionClient implements ProtocolClient, MqttCallback {
 
     public MqttSessionClient(LocalNode node, TenantLogin login) {
         this.url = "tcp://" + node.address("mqtt");
-        options.setUserName(login.tenant());
-        options.setPassword(login.key().toCharArray());
-        options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
+        this.options = PahoLogin.options(login.tenant(), login.key());
         options.setConnectionTimeout(TIMEOUT_MS / 1_000);
         options.setKeepAliveInterval(TIMEOUT_MS / 1_000);
     }

@@ -1,5 +1,6 @@
 package io.sluice.benchmark.chaos.protocols;
 
+import io.sluice.benchmark.drivers.RabbitLogin;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Channel;
@@ -30,10 +31,7 @@ public final class RabbitExchangeClient implements ProtocolClient {
     private long unackedTag;
 
     public RabbitExchangeClient(LocalNode node, TenantLogin login) throws IOException, TimeoutException {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUsername(login.tenant());
-        factory.setPassword(login.key());
-        factory.setAutomaticRecoveryEnabled(false);
+        ConnectionFactory factory = RabbitLogin.factory(login.tenant(), login.key());
         factory.setConnectionTimeout(TIMEOUT_MS);
         factory.setChannelRpcTimeout(TIMEOUT_MS);
         factory.setRequestedHeartbeat(TIMEOUT_MS / 2_000);

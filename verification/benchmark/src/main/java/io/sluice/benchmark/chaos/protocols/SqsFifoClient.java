@@ -1,5 +1,7 @@
 package io.sluice.benchmark.chaos.protocols;
 
+import io.sluice.benchmark.drivers.SqsSdk;
+import io.sluice.benchmark.drivers.SqsCredentials;
 import static software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName.ALL;
 import static software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName.APPROXIMATE_RECEIVE_COUNT;
 import static software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName.MESSAGE_GROUP_ID;
@@ -10,12 +12,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.Message;
@@ -30,12 +29,8 @@ public final class SqsFifoClient implements ProtocolClient {
     public SqsFifoClient(LocalNode node, TenantLogin login) {
         ProxyConfiguration direct =
                 ProxyConfiguration.builder().useEnvironmentVariableValues(false).build();
-        this.sqs = SqsClient.builder()
-                .endpointOverride(URI.create(node.http()))
-                .region(Region.EU_WEST_1)
+        this.sqs = SqsSdk.builder(new SqsCredentials(URI.create(node.http()), login.accessKeyId(), login.secret()))
                 .defaultsMode(DefaultsMode.LEGACY)
-                .credentialsProvider(StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(login.accessKeyId(), login.secret())))
                 .httpClientBuilder(Apache5HttpClient.builder().proxyConfiguration(direct))
                 .overrideConfiguration(calls -> calls.apiCallTimeout(Duration.ofMillis(TIMEOUT_MS)))
                 .build();

@@ -1,5 +1,8 @@
 package io.sluice.benchmark.isolation.attack;
 
+import io.sluice.benchmark.drivers.KafkaFrames;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.protocol.ApiMessage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
@@ -7,23 +10,25 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes Kafka's requests without a client library. */
+/** Writes Kafka's requests for a {@link RawLink}, which does not parse the responses. */
 final class RawKafka {
-    private static final int SASL_HANDSHAKE = 17;
-    private static final int SASL_AUTHENTICATE = 36;
+    private static final String CLIENT_ID = "hostile";
 
     private RawKafka() {}
 
-    /** Returns a connection that has logged in, and holds its first request. */
+    /** Returns a connection that has logged in, with its first request buffered. */
     static RawLink open(Target target, ByteBuffer request) throws IOException {
-        byte[] token = ("\0" + target.self().name() + "/" + Order.GROUP + "\0"
-                        + target.self().key())
-                .getBytes(UTF_8);
+        String user = target.self().name() + "/" + Order.GROUP;
         return Inflation.converse(
                 target.open("kafka"),
-                framed(text(head(SASL_HANDSHAKE, 1), "PLAIN")),
-                framed(head(SASL_AUTHENTICATE, 0).writeInt(token.length).writeBytes(token)),
+                encode(KafkaFrames.handshake(), /* version= */ 1),
+                encode(KafkaFrames.authenticate(user, target.self().key()), /* version= */ 0),
                 request.duplicate());
+    }
+
+    private static ByteBuffer encode(ApiMessage request, int version) {
+        RequestHeader header = KafkaFrames.header(request, version, CLIENT_ID, /* correlationId= */ 1);
+        return ByteBuffer.wrap(KafkaFrames.encode(header, request));
     }
 
     static ByteBuf head(int api, int version) {
@@ -33,7 +38,7 @@ final class RawKafka {
                         .writeShort(api)
                         .writeShort(version)
                         .writeInt(1),
-                "hostile");
+                CLIENT_ID);
     }
 
     static ByteBuf text(ByteBuf out, String ascii) {

@@ -1,8 +1,8 @@
 package io.sluice.benchmark.isolation.attack;
 
+import io.sluice.benchmark.drivers.SqsCredentials;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sluice.benchmark.drivers.SqsCaller;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -17,7 +17,7 @@ final class SqsInflation implements Inflation.Client {
     private static final Pattern QUEUE_URL = Pattern.compile("<QueueUrl>(.*?)</QueueUrl>");
 
     private final Target target;
-    private final SqsCaller.Access access;
+    private final SqsCredentials access;
     private final String receive;
 
     SqsInflation(Target target) throws IOException {
@@ -28,7 +28,7 @@ final class SqsInflation implements Inflation.Client {
                 .put("signing", JsonObject.of("group", Order.GROUP));
         JsonObject made = new Operator(target.order())
                 .ask("POST", "/v1/tenants/" + target.self().name() + "/keys", key.encode());
-        this.access = new SqsCaller.Access(
+        this.access = new SqsCredentials(
                 URI.create(target.order().http().get(0)),
                 made.getJsonObject("signing").getString("accessKeyId"),
                 made.getString("key"));
@@ -59,9 +59,9 @@ final class SqsInflation implements Inflation.Client {
     }
 
     private RawLink send(String form) throws IOException {
-        String time = SqsCaller.now();
+        String time = SqsCredentials.now();
         String request = "POST / HTTP/1.1\r\nHost: " + access.endpoint().getAuthority() + "\r\nX-Amz-Date: " + time
-                + "\r\nAuthorization: " + SqsCaller.authorization(access, time, Map.of(), form.getBytes(UTF_8))
+                + "\r\nAuthorization: " + access.authorization(time, Map.of(), form.getBytes(UTF_8))
                 + "\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: " + form.length()
                 + "\r\n\r\n" + form;
         return Inflation.converse(
