@@ -1,40 +1,40 @@
 package io.sluice.benchmark;
 
 import io.sluice.benchmark.adapters.AdaptersBench;
-import io.sluice.benchmark.age.AgeBench;
-import io.sluice.benchmark.storage.BacklogBench;
-import io.sluice.benchmark.storage.CompressionBench;
-import io.sluice.benchmark.platform.ConsoleBench;
-import io.sluice.benchmark.recovery.CrashBench;
-import io.sluice.benchmark.storage.EncryptionBench;
-import io.sluice.benchmark.recovery.FailoverBench;
-import io.sluice.benchmark.queuetypes.FormsBench;
-import io.sluice.benchmark.heap.HeapBench;
-import io.sluice.benchmark.storage.HistoryBench;
-import io.sluice.benchmark.platform.IdleBench;
 import io.sluice.benchmark.adapters.JmsBench;
-import io.sluice.benchmark.adapters.kafka.KafkaBench;
-import io.sluice.benchmark.messaging.LatencyBench;
-import io.sluice.benchmark.limits.LimitsBench;
-import io.sluice.benchmark.storage.LongStreamBench;
 import io.sluice.benchmark.adapters.MqttBench;
-import io.sluice.benchmark.tenants.NeighbourBench;
-import io.sluice.benchmark.messaging.PartitionsBench;
-import io.sluice.benchmark.peers.PeersBench;
-import io.sluice.benchmark.platform.PlatformBench;
 import io.sluice.benchmark.adapters.PulsarBench;
 import io.sluice.benchmark.adapters.RabbitBench;
 import io.sluice.benchmark.adapters.RocketMqBench;
+import io.sluice.benchmark.adapters.kafka.KafkaBench;
+import io.sluice.benchmark.adapters.sqs.SqsBench;
+import io.sluice.benchmark.age.AgeBench;
+import io.sluice.benchmark.heap.HeapBench;
+import io.sluice.benchmark.isolation.IsolationBench;
+import io.sluice.benchmark.limits.LimitsBench;
+import io.sluice.benchmark.messaging.LatencyBench;
+import io.sluice.benchmark.messaging.PartitionsBench;
 import io.sluice.benchmark.messaging.RoundTripBench;
 import io.sluice.benchmark.messaging.ScheduledBench;
-import io.sluice.benchmark.sharing.SharingBench;
-import io.sluice.benchmark.singlemessages.SingleMessagesBench;
-import io.sluice.benchmark.adapters.sqs.SqsBench;
-import io.sluice.benchmark.tenants.TenantsBench;
 import io.sluice.benchmark.messaging.ThroughputBench;
 import io.sluice.benchmark.messaging.TransactionBench;
 import io.sluice.benchmark.messaging.WorkBench;
-import io.sluice.benchmark.isolation.IsolationBench;
+import io.sluice.benchmark.peers.PeersBench;
+import io.sluice.benchmark.platform.ConsoleBench;
+import io.sluice.benchmark.platform.IdleBench;
+import io.sluice.benchmark.platform.PlatformBench;
+import io.sluice.benchmark.queuetypes.FormsBench;
+import io.sluice.benchmark.recovery.CrashBench;
+import io.sluice.benchmark.recovery.FailoverBench;
+import io.sluice.benchmark.sharing.SharingBench;
+import io.sluice.benchmark.singlemessages.SingleMessagesBench;
+import io.sluice.benchmark.storage.BacklogBench;
+import io.sluice.benchmark.storage.CompressionBench;
+import io.sluice.benchmark.storage.EncryptionBench;
+import io.sluice.benchmark.storage.HistoryBench;
+import io.sluice.benchmark.storage.LongStreamBench;
+import io.sluice.benchmark.tenants.NeighbourBench;
+import io.sluice.benchmark.tenants.TenantsBench;
 import io.sluice.protocol.ReleaseVersion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -105,6 +105,6 @@ public final class Main implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "which benchmark?");
+        throw new ParameterException(spec.commandLine(), "name a benchmark; --help lists them");
     }
 }

@@ -1,7 +1,7 @@
 package io.sluice.protocols;
 
-import io.sluice.benchmark.drivers.SqsSdk;
 import io.sluice.benchmark.drivers.SqsCredentials;
+import io.sluice.benchmark.drivers.SqsSdk;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;
@@ -117,7 +117,8 @@ public final class Account implements AutoCloseable {
 
     static SqsClient sqs(AwsBasicCredentials credentials, int port) {
         URI endpoint = URI.create("http://" + HOST + ":" + port);
-        return SqsSdk.builder(new SqsCredentials(endpoint, credentials.accessKeyId(), credentials.secretAccessKey())).build();
+        return SqsSdk.builder(new SqsCredentials(endpoint, credentials.accessKeyId(), credentials.secretAccessKey()))
+                .build();
     }
 
     AwsBasicCredentials newSigningKey(String keyName, String group, String... permissions) throws IOException {

@@ -1,12 +1,12 @@
 package io.sluice.protocols;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.protocol.Message;

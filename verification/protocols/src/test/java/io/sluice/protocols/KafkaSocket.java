@@ -1,14 +1,14 @@
 package io.sluice.protocols;
 
-import io.sluice.benchmark.drivers.KafkaFrames;
-import org.apache.kafka.common.requests.RequestHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.benchmark.drivers.KafkaFrames;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.RequestHeader;
 
 /** A connection to the Kafka port without a thread, for tests that need hundreds. */
 final class KafkaSocket implements AutoCloseable {
@@ -24,7 +24,8 @@ final class KafkaSocket implements AutoCloseable {
     static List<ApiMessage> login(Account account, String secret) {
         return List.of(
                 new ApiVersionsRequestData(),
-                KafkaFrames.handshake(), KafkaFrames.authenticate(account.name(), secret));
+                KafkaFrames.handshake(),
+                KafkaFrames.authenticate(account.name(), secret));
     }
 
     KafkaSocket logIn(Account account, String secret) throws IOException {
@@ -46,8 +47,7 @@ final class KafkaSocket implements AutoCloseable {
 
     /** For an answer that begins with its error code. */
     void awaitSuccess() throws IOException {
-        assertThat(KafkaFrames.read(socket).getShort(Integer.BYTES))
-                .isZero();
+        assertThat(KafkaFrames.read(socket).getShort(Integer.BYTES)).isZero();
     }
 
     void awaitEnd() throws IOException {

@@ -1,6 +1,5 @@
 package io.sluice.protocols;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +19,7 @@ import com.rabbitmq.client.impl.ExternalMechanism;
 import com.rabbitmq.client.impl.LongStringHelper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.local.LocalNode;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,5 @@
 package io.sluice.protocols;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +9,7 @@ import com.hivemq.client.mqtt.MqttClientBuilder;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.PossibleAuthenticationFailureException;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.testsupport.Eventually;
 import jakarta.jms.JMSSecurityException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.sluice.sqs;
 
-import io.sluice.benchmark.drivers.SqsSdk;
 import io.sluice.benchmark.drivers.SqsCredentials;
+import io.sluice.benchmark.drivers.SqsSdk;
 import io.sluice.local.LocalCluster;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonArray;

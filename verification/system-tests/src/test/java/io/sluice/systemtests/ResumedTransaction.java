@@ -1,8 +1,8 @@
 package io.sluice.systemtests;
 
-import io.sluice.benchmark.drivers.KafkaFrames;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.benchmark.drivers.KafkaFrames;
 import io.sluice.local.LocalNode;
 import io.sluice.testsupport.Eventually;
 import java.io.IOException;
@@ -22,7 +22,8 @@ final class ResumedTransaction {
 
     static void end(LocalNode node, Stored tenant, EndTxnRequestData request) {
         URI address = URI.create("kafka://" + node.address("kafka").replaceFirst(".*//", ""));
-        ApiMessage login = KafkaFrames.authenticate(tenant.name(), tenant.notes().getString("key"));
+        ApiMessage login =
+                KafkaFrames.authenticate(tenant.name(), tenant.notes().getString("key"));
         Eventually.succeeds(() -> {
             try (Socket socket = new Socket(address.getHost(), address.getPort())) {
                 socket.setSoTimeout(30_000);

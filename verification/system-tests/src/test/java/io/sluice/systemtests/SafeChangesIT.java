@@ -1,6 +1,5 @@
 package io.sluice.systemtests;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import static io.sluice.systemtests.SafeChangeTable.FILE;
 import static io.sluice.systemtests.SafeChangeTable.harmless;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.nodes.EmbeddedNodes;

@@ -33,8 +33,11 @@ record SigningKey(String account, String id, String secret) {
     HttpResponse<String> call(LocalNode node, String action, JsonObject parameters) throws Exception {
         URI address = URI.create(node.http() + "/");
         byte[] body = parameters.encode().getBytes(StandardCharsets.UTF_8);
-        HttpRequest.Builder request = HttpRequest.newBuilder(address).POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        new SqsCredentials(address, "eu-central-1", id, secret).jsonHeaders(action, body).forEach(request::header);
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(address).POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        new SqsCredentials(address, "eu-central-1", id, secret)
+                .jsonHeaders(action, body)
+                .forEach(request::header);
         return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 }

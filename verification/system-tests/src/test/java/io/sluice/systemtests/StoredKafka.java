@@ -1,10 +1,10 @@
 package io.sluice.systemtests;
 
-import io.sluice.benchmark.drivers.KafkaLogin;
 import static io.sluice.systemtests.Answers.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sluice.benchmark.drivers.KafkaLogin;
 import io.sluice.local.LocalNode;
 import io.sluice.testsupport.Eventually;
 import io.vertx.core.json.JsonObject;
@@ -198,6 +198,7 @@ record StoredKafka(JsonObject notes) implements Stored {
 
     static Map<String, Object> settings(LocalNode node, Stored tenant) {
         String server = node.address("kafka").replaceFirst(".*//", "");
-        return new HashMap<>(KafkaLogin.settings(server, tenant.name(), tenant.notes().getString("key")));
+        return new HashMap<>(
+                KafkaLogin.settings(server, tenant.name(), tenant.notes().getString("key")));
     }
 }

@@ -1,14 +1,14 @@
 package io.sluice.benchmark.adapters;
 
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.adapters.kafka.KafkaBench;
-import io.sluice.benchmark.brokers.KafkaLibrary;
 import io.sluice.benchmark.adapters.kafka.KafkaLoad;
 import io.sluice.benchmark.adapters.kafka.KafkaPerfTools;
-import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.brokers.KafkaLibrary;
 import io.sluice.benchmark.drivers.MqttSocket;
+import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.local.LocalNodeSpec;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.sluice.benchmark.adapters;
 
+import io.sluice.benchmark.brokers.PeerProgram;
 import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.brokers.PeerProgram;
 import io.sluice.benchmark.measure.Report;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -83,7 +83,7 @@ final class ClientComparison implements AutoCloseable {
         Moved moved = Moved.await(rival.client);
         String figure = load + ": " + rival.name;
         medians.add(figure, moved.perSecond(), Medians::rate);
-        medians.add(figure + ", CPU time a message", cpu.spent().workNs() / moved.count, Medians::micros);
+        medians.add(figure + ", CPU time per message", cpu.spent().workNs() / moved.count, Medians::micros);
         medians.add(figure + ", failed sends", moved.failureCount, count -> "" + (long) count);
         Report.progress(figure + " " + Medians.rate(moved.perSecond()));
     }

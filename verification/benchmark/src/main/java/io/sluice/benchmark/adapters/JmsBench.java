@@ -4,9 +4,9 @@ import io.sluice.benchmark.brokers.ArtemisBroker;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.ThreadFigures;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import jakarta.jms.ConnectionFactory;
 import java.net.URI;
 import java.util.List;
@@ -87,11 +87,11 @@ public final class JmsBench implements Callable<Integer> {
         JmsLoad.Moved moved = new JmsLoad(sends).run(rival.connections, options.seconds());
         medians.add(figure + rival.name, moved.perSecond(), Medians::rate);
         medians.add(
-                figure + rival.name + ", µs of CPU a message",
+                figure + rival.name + ", µs of CPU per message",
                 (rival.cpuNs() - cpuNs) / 1e3 / moved.count(),
                 Medians::plain);
         medians.add(
-                figure + rival.name + ", the same in the clients",
+                figure + rival.name + ", µs of CPU per message in the clients",
                 (ThreadFigures.totalCpuNs(ProcessHandle.current()) - clientNs) / 1e3 / moved.count(),
                 Medians::plain);
         Report.progress(figure + rival.name + " " + Medians.rate(moved.perSecond()));

@@ -1,12 +1,12 @@
 package io.sluice.benchmark.adapters;
 
-import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.brokers.Mosquitto;
 import io.sluice.benchmark.drivers.MqttSocket;
+import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -85,7 +85,7 @@ public final class MqttBench implements Callable<Integer> {
         Medians medians = new Medians("QoS 1, 256 B");
         for (int count : pairs) {
             int each = Math.max(1, window / count);
-            String name = count + " pairs, " + each + " under way in each: ";
+            String name = count + " pairs, " + each + " in flight in each: ";
             warmup.run(seconds -> MqttLoad.run(sluice, count, each, seconds));
             for (int run = 0; run < options.runs(); run++) {
                 medians.beginRun();
@@ -93,7 +93,7 @@ public final class MqttBench implements Callable<Integer> {
                 long cpuNs = server.cpuNs();
                 double own = MqttLoad.run(sluice, count, each, options.seconds());
                 medians.add(
-                        name + "CPU of Sluice a message",
+                        name + "CPU of Sluice per message",
                         (server.cpuNs() - cpuNs) / (own * options.seconds()),
                         Medians::micros);
                 medians.add(name + "Sluice", own, Medians::rate);

@@ -1,16 +1,14 @@
 package io.sluice.benchmark.adapters;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import io.sluice.benchmark.brokers.RabbitBroker;
 import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.brokers.RabbitBroker;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.sluice.benchmark.nodes.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +64,8 @@ public final class RabbitBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (!Files.isDirectory(jars)) {
-            throw new IOException(jars + " is no folder: run ./mvnw -f verification/benchmark/peers/perf-test.xml");
+            throw new IOException(
+                    jars + " is not a directory: run ./mvnw -f verification/benchmark/peers/perf-test.xml");
         }
         try (RabbitBroker rabbit = new RabbitBroker(options, 1);
                 Server server = Server.start(options, List.of("--amqp-port=0"))) {
@@ -113,8 +112,9 @@ public final class RabbitBench implements Callable<Integer> {
             long startNs = System.nanoTime();
             double rate = rate(run.await(started + options.seconds()).subList(started, started + options.seconds()));
             double count = rate * (System.nanoTime() - startNs) / 1e9;
-            medians.add("CPU a message: " + broker, server.spent().workNs() / count, Medians::micros);
-            medians.add("CPU a message: PerfTest with " + broker, client.spent().workNs() / count, Medians::micros);
+            medians.add("CPU per message: " + broker, server.spent().workNs() / count, Medians::micros);
+            medians.add(
+                    "CPU per message: PerfTest with " + broker, client.spent().workNs() / count, Medians::micros);
             return rate;
         } finally {
             deleteQueue(urls.get(0));

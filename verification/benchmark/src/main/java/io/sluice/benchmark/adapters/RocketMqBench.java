@@ -1,12 +1,12 @@
 package io.sluice.benchmark.adapters;
 
+import io.sluice.benchmark.adapters.ClientComparison.Rival;
+import io.sluice.benchmark.brokers.PeerProgram;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.brokers.PeerProgram;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
-import io.sluice.benchmark.adapters.ClientComparison.Rival;
+import io.sluice.benchmark.nodes.Server;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.sluice.benchmark.age;
 
+import io.sluice.benchmark.measure.Options;
+import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.nodes.BackupRunner;
 import io.sluice.benchmark.nodes.Bed;
 import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.nodes.NodeFootprint;
-import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;

@@ -33,7 +33,8 @@ final class AgeKafka implements AgeProtocol {
     }
 
     private static Map<String, Object> settings(Login login) {
-        String servers = login.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(","));
+        String servers =
+                login.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(","));
         Map<String, Object> settings = new HashMap<>(KafkaLogin.settings(servers, login.tenant() + "/g", login.key()));
         settings.put("enable.metrics.push", false);
         settings.put("metric.reporters", "");

@@ -106,7 +106,7 @@ final class AgePlatform implements AutoCloseable {
     /** Makes the tenants, connects their clients, and begins to publish. */
     void start(List<AgeProtocol> protocols) throws IOException, InterruptedException {
         onboard(protocols);
-        Report.progress(shape.tenantCount + " tenants are made; their clients connect");
+        Report.progress(shape.tenantCount + " tenants are created; their clients connect");
         drivers.execute(this::keepClients);
         long deadlineMs = System.currentTimeMillis() + PATIENCE_MS;
         while (!tenants.stream().allMatch(AgeTenant::isConnected)) {

@@ -1,11 +1,11 @@
 package io.sluice.benchmark.age;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.sluice.benchmark.age;
 
-import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.benchmark.drivers.SqsCaller;
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

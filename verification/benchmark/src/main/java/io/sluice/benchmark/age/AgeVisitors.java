@@ -119,7 +119,7 @@ final class AgeVisitors {
     }
 
     String summary() {
-        return "%d test tenants and %d clients with fresh names came and went."
+        return "%d test tenants and %d clients with new names were used once."
                 .formatted(tenantCount.get(), clientCount.get());
     }
 }

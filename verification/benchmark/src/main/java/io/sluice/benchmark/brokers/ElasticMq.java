@@ -26,8 +26,9 @@ public final class ElasticMq implements AutoCloseable {
     /** @param jars folder with it and all that it needs */
     public static ElasticMq start(Path jars, Options options) throws IOException, InterruptedException {
         if (!Files.isDirectory(jars)) {
-            throw new IOException(jars + " is no folder: ./mvnw -f verification/benchmark/peers/elasticmq.xml makes"
-                    + " target/elasticmq");
+            throw new IOException(
+                    jars + " is not a directory: ./mvnw -f verification/benchmark/peers/elasticmq.xml creates"
+                            + " target/elasticmq");
         }
         int port = FreePorts.choose(1).get(0);
         Process process = new ProcessBuilder(List.of(

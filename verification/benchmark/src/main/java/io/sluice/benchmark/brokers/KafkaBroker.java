@@ -51,8 +51,8 @@ public final class KafkaBroker implements AutoCloseable {
     /** Returns before the brokers serve; their clients wait for that. */
     public KafkaBroker(Path jars, Options options, int nodeCount) throws IOException, InterruptedException {
         if (!Files.isDirectory(jars)) {
-            throw new IOException(
-                    jars + " is no folder: ./mvnw -f verification/benchmark/peers/kafka.xml makes target/kafka");
+            throw new IOException(jars
+                    + " is not a directory: ./mvnw -f verification/benchmark/peers/kafka.xml creates target/kafka");
         }
         this.jars = jars.toAbsolutePath();
         this.folder = Files.createTempDirectory(Files.createDirectories(options.folder()), "kafka-");

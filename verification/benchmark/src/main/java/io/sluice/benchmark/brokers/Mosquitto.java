@@ -1,8 +1,8 @@
 package io.sluice.benchmark.brokers;
 
-import io.sluice.benchmark.drivers.MqttSocket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.drivers.MqttSocket;
 import io.sluice.local.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.sluice.benchmark.brokers;
 
-import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.nodes.Server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.measure.Options;
+import io.sluice.benchmark.nodes.Server;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

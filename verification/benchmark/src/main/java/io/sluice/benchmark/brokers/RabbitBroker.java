@@ -1,10 +1,10 @@
 package io.sluice.benchmark.brokers;
 
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.nodes.Server;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import io.sluice.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

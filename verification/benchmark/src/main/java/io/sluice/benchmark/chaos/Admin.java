@@ -47,7 +47,7 @@ final class Admin {
 
     /** A call through the first node that takes it. */
     JsonObject call(String method, String path, String body) throws IOException {
-        IOException last = new IOException("no node lives");
+        IOException last = new IOException("no node is running");
         for (LocalNode node : cluster.nodes()) {
             if (node.alive()) {
                 try {
@@ -74,7 +74,7 @@ final class Admin {
             }
             // The answer to the first PUT was lost, and with it the secret.
         }
-        throw new IOException("tenant " + tenant + " got no key that was shown");
+        throw new IOException("tenant " + tenant + " got no API key in any response");
     }
 
     static String keyName(int attempt) {
@@ -148,7 +148,7 @@ final class Admin {
     /** Returns when the group is on its way to that shard, or there. */
     void awaitMoving(String tenant, String group, int toShard) throws IOException, InterruptedException {
         await(
-                group + " of " + tenant + " does not set out to shard " + toShard,
+                group + " of " + tenant + " does not start to move to shard " + toShard,
                 1,
                 () -> pending(tenant) > 0 || shard(tenant, group) == toShard);
     }
@@ -220,14 +220,14 @@ final class Admin {
     /** Returns when every log is held by those that are to hold it. */
     void awaitSettled() throws IOException, InterruptedException {
         await(
-                "the shards are not held as they should be",
+                "the shards do not have their expected replicas",
                 () -> call("GET", "/v1/cluster", "").getJsonArray("changing").isEmpty());
     }
 
     /** As an operator has to before the next node is taken down. */
     void awaitReady() throws IOException, InterruptedException {
         for (LocalNode node : cluster.nodes()) {
-            await("a node does not get ready", () -> node.admin("GET", "/readyz", "") != null);
+            await("a node does not become ready", () -> node.admin("GET", "/readyz", "") != null);
         }
     }
 
@@ -385,7 +385,7 @@ final class Admin {
                 PLAIN + "/queues/" + DEEP)) {
             JsonObject queue = call("GET", "/v1/tenants/" + tenant + "/groups/" + address, "");
             if (!queue.containsKey("depth")) {
-                throw new IOException(address + " of " + tenant + " has no figures");
+                throw new IOException(address + " of " + tenant + " has no statistics");
             }
             held += queue.getLong("depth") + queue.getLong("unacked");
         }

@@ -150,7 +150,7 @@ final class ChaosCluster implements AutoCloseable {
         try {
             return Namespaces.make(options.nodes() + 1);
         } catch (IOException e) {
-            progress.accept("no network cuts: namespaces can't be made here (" + e.getMessage() + ")");
+            progress.accept("no network cuts: namespaces cannot be created here (" + e.getMessage() + ")");
             return null;
         }
     }

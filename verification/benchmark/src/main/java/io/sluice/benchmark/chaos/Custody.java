@@ -432,7 +432,7 @@ final class Custody {
         for (Held held : latest.values()) {
             boolean ackedLate = held.lane.isFinished(held.number) || acksInDoubt.contains(id(held.lane, held.number));
             if (held.state != State.ACKED && !ackedLate) {
-                String how = held.state == State.BACK ? "returned by " : "held by ";
+                String how = held.state == State.BACK ? "returned by " : "unacked at ";
                 violation(Kind.GONE, held.lane, held.number, how + held.hand.name + " under count " + held.count);
             }
         }

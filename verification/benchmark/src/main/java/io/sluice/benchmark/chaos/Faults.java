@@ -347,7 +347,7 @@ final class Faults {
         cluster.wipe(node);
         pace.easeDuring(() -> cluster.start(node, List.of("--replace")));
         admin.awaitVotes(node);
-        return told(node, ms) + ", without its folder";
+        return told(node, ms) + ", without its data directory";
     }
 
     private String grown() throws IOException, InterruptedException {
@@ -379,7 +379,7 @@ final class Faults {
         ground.order(node).give(DiskOrder.SLOW + forceMs);
         int ms = lasts(3_000);
         ground.order(node).withdraw();
-        return told(node, ms) + ", " + forceMs + " ms a force";
+        return told(node, ms) + ", " + forceMs + " ms per fsync";
     }
 
     /** The node's disk ends it. */

@@ -188,7 +188,7 @@ final class JsonFeeder implements ChaosProducer {
     /** What is stored already is answered from the record. */
     private void opened(long serverSequence) {
         if (!open.isEmpty() && serverSequence < open.firstKey() - 1) {
-            stage.judge().violation(Kind.STUCK, "producer " + name() + " was forgotten at " + serverSequence);
+            stage.judge().violation(Kind.STUCK, "producer " + name() + " had expired at " + serverSequence);
         }
         ready = true;
         JsonLine now = line;

@@ -326,7 +326,7 @@ final class Judge {
                     violation(Kind.LOST, lane, number, "");
                 }
                 if (!lane.hasOutcome(number)) {
-                    violation(Kind.STUCK, lane, number, "its producer never learned what became of it");
+                    violation(Kind.STUCK, lane, number, "its producer never received an outcome");
                 }
             }
         }

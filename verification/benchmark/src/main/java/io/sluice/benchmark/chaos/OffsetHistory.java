@@ -102,18 +102,18 @@ final class OffsetHistory {
         for (int offset = 0; offset < stored.size(); offset++) {
             Value value = stored.get(offset);
             if (!sent.contains(value)) {
-                report(Kind.INVENTED, offset, "holds " + value + ", which was not sent there");
+                report(Kind.INVENTED, offset, "contains " + value + ", which was not sent there");
             } else if (!seen.add(value)) {
-                report(Kind.DOUBLED, offset, "holds " + value + " again");
+                report(Kind.DOUBLED, offset, "contains " + value + " again");
             } else if (highest.merge(value.producer(), value.number(), Math::max) > value.number()) {
-                report(Kind.REORDERED, offset, "holds " + value + " after a later record");
+                report(Kind.REORDERED, offset, "contains " + value + " after a later record");
             }
         }
     }
 
     private void expect(Kind kind, long offset, Value value, String how) {
         if (offset < 0 || offset >= stored.size() || !stored.get((int) offset).equals(value)) {
-            report(kind, offset, "does not hold " + value + ", which was " + how + " there");
+            report(kind, offset, "does not contain " + value + ", which was " + how + " there");
         }
     }
 

@@ -86,7 +86,7 @@ final class ProbeTenant implements AutoCloseable {
         long answeredUs = nowUs();
         String told = judgeTime("closing a revoked key's session", beganUs, session::isClosed);
         if (!notReached.contains(Admin.id(node)) && nowUs() - answeredUs > ChaosFault.REST.boundUs()) {
-            stage.judge().violation(Kind.BROKEN, told + ", but the answer did not name " + Admin.id(node));
+            stage.judge().violation(Kind.BROKEN, told + ", but the response did not name " + Admin.id(node));
         }
         return told + ", not reached " + notReached;
     }

@@ -197,7 +197,7 @@ final class Workload implements AutoCloseable {
             for (String tenant : tenants) {
                 long held = admin.held(tenant);
                 if (held > 0) {
-                    left.append(tenant).append(" holds ").append(held).append("; ");
+                    left.append(tenant).append(" contains ").append(held).append("; ");
                 }
             }
         } catch (IOException e) {

@@ -67,8 +67,8 @@ public record SqsCredentials(URI endpoint, String region, String accessKeyId, St
         for (String part : scope.split("/", -1)) {
             key = hmac(key, part);
         }
-        return "AWS4-HMAC-SHA256 Credential=" + accessKeyId + "/" + scope + ", SignedHeaders=" + signed
-                + ", Signature=" + HexFormat.of().formatHex(hmac(key, text));
+        return "AWS4-HMAC-SHA256 Credential=" + accessKeyId + "/" + scope + ", SignedHeaders=" + signed + ", Signature="
+                + HexFormat.of().formatHex(hmac(key, text));
     }
 
     private static String hash(byte[] bytes) {

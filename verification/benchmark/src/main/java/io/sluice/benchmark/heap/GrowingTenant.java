@@ -1,13 +1,13 @@
 package io.sluice.benchmark.heap;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
-import io.sluice.benchmark.drivers.MqttSocket;
-import io.sluice.benchmark.nodes.Server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
+import io.sluice.benchmark.drivers.MqttSocket;
+import io.sluice.benchmark.drivers.RabbitLogin;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
@@ -55,7 +55,7 @@ final class GrowingTenant {
             new Kind("queues", 2, singly((tenant, name) -> tenant.define(name, JsonObject.of()))),
             new Kind("declared subscriptions", 100, GrowingTenant::declareSubscriptions),
             new Kind("subscriptions with a selector", 5, singly(GrowingTenant::subscribeWithSelector)),
-            new Kind("filters of kept MQTT sessions", 100, GrowingTenant::keepMqttSession),
+            new Kind("filters of persistent MQTT sessions", 100, GrowingTenant::keepMqttSession),
             new Kind("bindings", 5, GrowingTenant::bind),
             new Kind("connections", 1, singly((tenant, name) -> tenant.connect())),
             new Kind("consumers", 5, singly((tenant, name) -> tenant.consume())),
@@ -63,8 +63,8 @@ final class GrowingTenant {
             new Kind("named producers", 2, singly(GrowingTenant::nameProducer)),
             new Kind("filtered readers of a stream", 1, singly(GrowingTenant::readStream)),
             new Kind("messages with a delay of their own", 200, GrowingTenant::delayMessages),
-            new Kind("keys of a state queue", 200, GrowingTenant::setKeys),
-            new Kind("ids that find repeats", 200, GrowingTenant::publishWithIds),
+            new Kind("message keys of a state queue", 200, GrowingTenant::setKeys),
+            new Kind("ids for deduplication", 200, GrowingTenant::publishWithIds),
             new Kind("unacked messages", 50, GrowingTenant::leaseMessages),
             new Kind("kB in a group in memory", 30, GrowingTenant::fillMemory));
 

@@ -91,7 +91,7 @@ final class Growth {
 
     /** A table of the kinds, then the reasons that ended their growth. */
     synchronized List<String> lines() {
-        List<String> lines = new ArrayList<>(List.of("| kind | made, at least |", "|---|---|"));
+        List<String> lines = new ArrayList<>(List.of("| kind | created, at least |", "|---|---|"));
         for (Kind kind : GrowingTenant.KINDS) {
             lines.add(String.format(Locale.ROOT, "| %s | %,d |", kind.title(), made.getOrDefault(kind, 0L)));
         }

@@ -1,10 +1,10 @@
 package io.sluice.benchmark.heap;
 
+import io.sluice.benchmark.isolation.SteadyNeighbour;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.nodes.Server;
-import io.sluice.benchmark.isolation.SteadyNeighbour;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -82,7 +82,7 @@ public final class HeapBench implements Callable<Integer> {
     }
 
     private List<GrowingTenant> onboardTenants(Server server) throws IOException {
-        Report.progress("making " + tenantCount + " tenants");
+        Report.progress("creating " + tenantCount + " tenants");
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         List<GrowingTenant> tenants = new ArrayList<>();
@@ -190,7 +190,7 @@ public final class HeapBench implements Callable<Integer> {
         JsonObject node = new JsonObject(server.node().admin("GET", "/v1/heap", ""))
                 .getJsonArray("nodes")
                 .getJsonObject(0);
-        return "tenants hold %d of %d MB, and one may hold %d kB"
+        return "tenants use %d of %d MB, and one may use %d kB"
                 .formatted(
                         node.getLong("heldBytes") >> 20,
                         node.getLong("capacityBytes") >> 20,

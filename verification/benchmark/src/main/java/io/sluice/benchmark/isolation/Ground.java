@@ -211,7 +211,7 @@ final class Ground implements AutoCloseable {
     private JsonObject admin(String method, String path, String body) throws IOException {
         long deadlineNs = System.nanoTime() + ADMIN_PATIENCE_NS;
         while (true) {
-            IOException last = new IOException("no node lives");
+            IOException last = new IOException("no node is running");
             for (LocalNode node : cluster.nodes()) {
                 try {
                     String answer = node.admin(method, path, body);

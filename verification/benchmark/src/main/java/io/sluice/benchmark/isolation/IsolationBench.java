@@ -102,7 +102,7 @@ public final class IsolationBench implements Callable<Integer> {
 
     private List<AttackKind> chosen() {
         if (nodes != 1 && nodes < 3) {
-            throw new ParameterException(spec.commandLine(), "--nodes is " + nodes + ": give 1, or 3 and more");
+            throw new ParameterException(spec.commandLine(), "--nodes is " + nodes + ": give 1, or 3 or more");
         }
         try {
             return attacks.isEmpty()

@@ -1,8 +1,8 @@
 package io.sluice.benchmark.isolation;
 
-import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.isolation.attack.AttackKind;
 import io.sluice.benchmark.isolation.attack.Order;
+import io.sluice.benchmark.measure.Options;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.LocalDate;

@@ -77,7 +77,7 @@ final class LoginProbe implements AutoCloseable {
         while (frames.isEmpty()) {
             int count = socket.getInputStream().read(buffer);
             if (count < 0) {
-                throw new IOException("closed without an answer");
+                throw new IOException("closed without a response");
             }
             if (decoder.decode(Unpooled.wrappedBuffer(buffer, 0, count), frames::add) != null) {
                 throw new IOException("a broken frame");

@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
  */
 record Row(String name, Bystanders.Figures figures, String got, Refusals.Counts refused, List<String> ended) {
     static final List<String> HEAD = List.of(
-            "| beside | p50 | p99 | p99.9 | × alone | × echo | confirm p99 | connect p50, most | echo p99 | stolen "
+            "| beside | p50 | p99 | p99.9 | × alone | × echo | confirm p99 | connect p50, max | echo p99 | stolen "
                     + "| refused | nodes | what the attackers got |",
             "|---|---|---|---|---|---|---|---|---|---|---|---|---|");
     private static final int LATENCIES = 8;

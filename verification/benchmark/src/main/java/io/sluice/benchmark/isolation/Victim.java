@@ -154,7 +154,7 @@ final class Victim implements AutoCloseable {
 
     /** For people: what was wrong with the deliveries, beside losses. */
     synchronized String oddities() {
-        return "doubled " + checker.doubled() + ", out of order " + checker.outOfOrder();
+        return "duplicated " + checker.doubled() + ", out of order " + checker.outOfOrder();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.sluice.benchmark.limits;
 
-import io.sluice.benchmark.nodes.Bed;
-import io.sluice.benchmark.nodes.ClientLoop;
-import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.load.RateLimitedTenant;
+import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.nodes.Bed;
+import io.sluice.benchmark.nodes.ClientLoop;
 import io.sluice.client.PublisherOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -64,7 +64,7 @@ final class ClientLimitsBench implements Callable<Integer> {
         } finally {
             vertx.close();
         }
-        Report.print(table, broken ? "a limit does not hold" : "all limits hold");
+        Report.print(table, broken ? "a limit is not enforced" : "all limits are enforced");
         return broken ? 1 : 0;
     }
 

@@ -31,7 +31,8 @@ final class GridCut implements AutoCloseable {
         } catch (IOException e) {
             return new GridCut(
                     null,
-                    "the grid is not cut: network namespaces can't be made here (" + e.getMessage() + ")",
+                    "the Hazelcast connections are not cut: network namespaces cannot be created here ("
+                            + e.getMessage() + ")",
                     nodeCount);
         }
     }

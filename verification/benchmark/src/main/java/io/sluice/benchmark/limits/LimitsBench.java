@@ -1,9 +1,9 @@
 package io.sluice.benchmark.limits;
 
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.nodes.Cluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public final class LimitsBench implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         table.add("| load at the three nodes | confirmed at n1 | n2 | n3 | together | of rate × time | time | "
-                + "grid there |");
+                + "Hazelcast available |");
         table.add("|---|---|---|---|---|---|---|---|");
         try (GridCut cut = GridCut.prepare(SIZE);
                 Cluster cluster = Cluster.start(cut.placed(Cluster.spec(options, SIZE)))) {
@@ -101,20 +101,24 @@ public final class LimitsBench implements Callable<Integer> {
         measure(
                 cluster,
                 senders,
-                new Split("even, the grid cut between all nodes", SPLITS.get(1).first()),
+                new Split("even, Hazelcast cut between all nodes", SPLITS.get(1).first()),
                 seconds);
         measure(
                 cluster,
                 senders,
-                new Split("all at one node, the grid cut", SPLITS.get(0).first()),
+                new Split("all at one node, Hazelcast cut", SPLITS.get(0).first()),
                 seconds);
         cut.heal();
         long healedNs = System.nanoTime();
         awaitGrid(cluster, "1");
-        Report.progress("the grid is back " + Medians.millis((double) (System.nanoTime() - healedNs))
+        Report.progress("Hazelcast is available " + Medians.millis((double) (System.nanoTime() - healedNs))
                 + " after the cut was healed");
         Thread.sleep(SPEND_BURST_MS);
-        measure(cluster, senders, new Split("even, the grid back", SPLITS.get(1).first()), seconds);
+        measure(
+                cluster,
+                senders,
+                new Split("even, Hazelcast available again", SPLITS.get(1).first()),
+                seconds);
     }
 
     private void offer(List<PacedSender> senders, List<Double> parts) {

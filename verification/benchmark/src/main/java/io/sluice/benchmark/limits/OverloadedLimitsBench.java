@@ -1,9 +1,9 @@
 package io.sluice.benchmark.limits;
 
-import io.sluice.benchmark.nodes.Bed;
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.nodes.Bed;
+import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.SluiceClient;
 import io.sluice.local.LocalCluster;

@@ -1,7 +1,7 @@
 package io.sluice.benchmark.limits;
 
-import io.sluice.benchmark.load.RateLimitedTenant;
 import io.sluice.benchmark.isolation.attack.RawLink;
+import io.sluice.benchmark.load.RateLimitedTenant;
 import io.sluice.protocol.Message;
 import io.sluice.protocol.MessageWriter;
 import io.sluice.protocol.frame.CloseProducer;

@@ -94,7 +94,7 @@ public final class GapSender implements AutoCloseable {
         long lost = checker.lost(confirmed);
         if (lost + checker.doubled() + checker.outOfOrder() > 0) {
             throw new IllegalStateException(
-                    "lost " + lost + ", doubled " + checker.doubled() + ", out of order " + checker.outOfOrder());
+                    "lost " + lost + ", duplicated " + checker.doubled() + ", out of order " + checker.outOfOrder());
         }
         return confirmed.cardinality();
     }

@@ -113,7 +113,7 @@ public final class Pair implements AutoCloseable {
         long lost = checker.lost(sender.confirmed());
         if (lost + checker.doubled() + checker.outOfOrder() > 0) {
             throw new IllegalStateException(
-                    "lost " + lost + ", doubled " + checker.doubled() + ", out of order " + checker.outOfOrder());
+                    "lost " + lost + ", duplicated " + checker.doubled() + ", out of order " + checker.outOfOrder());
         }
     }
 

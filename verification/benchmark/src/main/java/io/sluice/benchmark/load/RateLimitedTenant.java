@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
  * @param bed each client connects to the next node
  * @param vertx that the clients share
  */
-public record RateLimitedTenant(Bed bed, Vertx vertx, String tenant, String key, LongAdder confirmed, LongAdder refused) {
+public record RateLimitedTenant(
+        Bed bed, Vertx vertx, String tenant, String key, LongAdder confirmed, LongAdder refused) {
     public RateLimitedTenant(Bed bed, Vertx vertx, String tenant, String key) {
         this(bed, vertx, tenant, key, new LongAdder(), new LongAdder());
     }

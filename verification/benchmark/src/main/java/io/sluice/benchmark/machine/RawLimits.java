@@ -15,7 +15,7 @@ public final class RawLimits {
     public static void add(Medians medians, Path folder, int sizeBytes) throws IOException {
         Files.createDirectories(folder);
         RawDisk.Rate disk = RawDisk.append(folder, BYTES, BATCH_BYTES);
-        medians.add("raw: append + force of 256 kB batches", disk.bytesPerSecond(), Medians::megabytes);
+        medians.add("raw: append + fsync of 256 kB batches", disk.bytesPerSecond(), Medians::megabytes);
         medians.add("raw: the same as messages", disk.bytesPerSecond() / sizeBytes, Medians::rate);
         double echo = RawLoopback.echoBytesPerSecond(BYTES, 64 << 10);
         medians.add("raw: loopback echo in 64 kB chunks", echo, Medians::megabytes);
@@ -25,6 +25,6 @@ public final class RawLimits {
     public static void addSmall(Medians medians, Path folder, int sizeBytes) throws IOException {
         Files.createDirectories(folder);
         RawDisk.Rate disk = RawDisk.append(folder, 2_000L * sizeBytes, sizeBytes);
-        medians.add("raw: one append + force of " + sizeBytes + " B", 1e9 / disk.forcesPerSecond(), Medians::millis);
+        medians.add("raw: one append + fsync of " + sizeBytes + " B", 1e9 / disk.forcesPerSecond(), Medians::millis);
     }
 }

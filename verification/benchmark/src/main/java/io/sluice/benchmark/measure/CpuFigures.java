@@ -24,10 +24,10 @@ public final class CpuFigures {
         double elapsedNs = System.nanoTime() - startNs;
         CpuWatch.Spent server = node.spent();
         double clientNs = clients.spent().workNs();
-        medians.add(prefix + "server CPU a message", server.workNs() / messages, Medians::micros);
+        medians.add(prefix + "server CPU per message", server.workNs() / messages, Medians::micros);
         medians.add(prefix + "server CPU, of one core", server.workNs() / elapsedNs, Medians::percent);
         medians.add(prefix + "the server's compilers beside that", server.compilerNs() / elapsedNs, Medians::percent);
-        medians.add(prefix + "clients' CPU a message", clientNs / messages, Medians::micros);
+        medians.add(prefix + "clients' CPU per message", clientNs / messages, Medians::micros);
         medians.add(prefix + "stolen by the host", stolen.partSince(), StolenTime::percent);
     }
 }

@@ -1,6 +1,5 @@
 package io.sluice.benchmark.measure;
 
-import org.HdrHistogram.Histogram;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleFunction;
 import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
 
 /**
  * Collects the figures of several runs and prints the median of each, with the least and the greatest. It marks the
@@ -88,7 +88,7 @@ public final class Medians {
     private Series series(String name) {
         Series series = all.get(name);
         if (series == null) {
-            throw new IllegalArgumentException("no figure " + name);
+            throw new IllegalArgumentException("no result named " + name);
         }
         return series;
     }
@@ -96,7 +96,7 @@ public final class Medians {
     /** Lines of a Markdown table: figure, median, least to greatest. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        lines.add("| " + title + " | median | least to greatest |");
+        lines.add("| " + title + " | median | minimum to maximum |");
         lines.add("|---|---|---|");
         all.forEach((name, series) -> lines.add("| " + name + " | "
                 + series.format().apply(series.median()) + " | " + series.least() + " to " + series.greatest()

@@ -62,7 +62,7 @@ public final class Warmup {
                 return;
             }
         }
-        Report.progress("the compilers do not rest after " + MOST_ROUNDS + " rounds: measuring anyway");
+        Report.progress("the JIT compilers are not idle after " + MOST_ROUNDS + " rounds: measuring anyway");
     }
 
     private static double busiestCompilerDuring(Round round) throws Exception {

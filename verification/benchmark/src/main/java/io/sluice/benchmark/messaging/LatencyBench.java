@@ -1,17 +1,16 @@
 package io.sluice.benchmark.messaging;
 
-import io.sluice.benchmark.nodes.Bed;
-import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.machine.RawLimits;
+import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Bed;
 import io.sluice.client.PublisherOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,7 +24,7 @@ public final class LatencyBench implements Callable<Integer> {
     @Mixin
     private Options options;
 
-    @Option(names = "--rate", defaultValue = "2000", description = "messages a second (default: ${DEFAULT-VALUE})")
+    @Option(names = "--rate", defaultValue = "2000", description = "messages per second (default: ${DEFAULT-VALUE})")
     private double perSecond;
 
     @Option(
@@ -60,7 +59,7 @@ public final class LatencyBench implements Callable<Integer> {
                     medians.addPercentiles("publish to consume", pair.receiver().latency());
                     medians.addPercentiles("publish to confirm", pair.sender().confirmLatency());
                     medians.add(
-                            "server CPU a message",
+                            "server CPU per message",
                             (bed.cpuNs() - cpuNs) / (double) (pair.sender().published() - before),
                             Medians::micros);
                     RawLimits.addSmall(medians, options.folder(), sizeBytes);
@@ -71,7 +70,7 @@ public final class LatencyBench implements Callable<Integer> {
                 pair.check();
             }
         }
-        Report.print(medians, "lost 0, doubled 0, out of order 0");
+        Report.print(medians, "lost 0, duplicated 0, out of order 0");
         return 0;
     }
 }

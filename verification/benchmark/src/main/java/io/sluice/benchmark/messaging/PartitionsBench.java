@@ -1,13 +1,13 @@
 package io.sluice.benchmark.messaging;
 
-import io.sluice.benchmark.nodes.Cluster;
-import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
-import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.measure.Warmup;
 import io.sluice.benchmark.chaos.disk.DiskOrder;
 import io.sluice.benchmark.chaos.disk.FaultyDisks;
+import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.measure.Options;
+import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.client.PublisherOptions;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNode;
@@ -224,14 +224,14 @@ public final class PartitionsBench implements Callable<Integer> {
             for (Side side : run % 2 == 0 ? List.of(base, other) : List.of(other, base)) {
                 measure(side, options.seconds() * 1_000L, medians);
             }
-            for (String figure : List.of("messages, ", "server CPU a message, ")) {
+            for (String figure : List.of("messages, ", "server CPU per message, ")) {
                 double ratio = medians.last(figure + other.name) / medians.last(figure + base.name);
                 medians.add(figure + other.name + " ÷ " + base.name, ratio, Medians::plain);
             }
         }
         base.pair.check();
         other.pair.check();
-        Report.print(medians, "lost 0, doubled 0, out of order within a key 0");
+        Report.print(medians, "lost 0, duplicated 0, out of order within a message key 0");
     }
 
     private static void measure(Side side, long ms, Medians medians) throws IOException, InterruptedException {
@@ -243,7 +243,7 @@ public final class PartitionsBench implements Callable<Integer> {
         double perSecond = count * 1e9 / (System.nanoTime() - startNs);
         double eachNs = (side.cluster.cpuNs() - cpuNs) / count;
         medians.add("messages, " + side.name, perSecond, Medians::rate);
-        medians.add("server CPU a message, " + side.name, eachNs, Medians::micros);
+        medians.add("server CPU per message, " + side.name, eachNs, Medians::micros);
         Report.progress(side.name + ": " + Medians.rate(perSecond) + ", " + Medians.micros(eachNs));
     }
 }

@@ -1,12 +1,12 @@
 package io.sluice.benchmark.messaging;
 
-import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.nodes.NodeFootprint;
-import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.NodeFootprint;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Deferral;
@@ -46,7 +46,7 @@ public final class ScheduledBench implements Callable<Integer> {
     @Option(
             names = "--messages",
             defaultValue = "1000000",
-            description = "messages that fall due (default: ${DEFAULT-VALUE})")
+            description = "messages that become due (default: ${DEFAULT-VALUE})")
     private int count;
 
     @Option(
@@ -94,7 +94,7 @@ public final class ScheduledBench implements Callable<Integer> {
                 throw new IllegalStateException("the messages were due too early; raise --due-seconds");
             }
             measure(neighbour, "before", medians, () -> System.currentTimeMillis() + 1_000 > dueMs);
-            measure(neighbour, "while they fall due", medians, () -> hasArrived(server, dueMs));
+            measure(neighbour, "while they become due", medians, () -> hasArrived(server, dueMs));
             medians.add("entered their queue", count * 1e3 / (System.currentTimeMillis() - dueMs), Medians::rate);
             neighbour.check();
         }

@@ -1,12 +1,12 @@
 package io.sluice.benchmark.messaging;
 
-import io.sluice.benchmark.nodes.Bed;
-import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.machine.RawLimits;
+import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Bed;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,12 +48,12 @@ public final class ThroughputBench implements Callable<Integer> {
                     measure(bed, pair, medians);
                     Report.progress("run " + (run + 1) + " of " + options.runs() + ": "
                             + Medians.rate(medians.last("messages")) + ", "
-                            + Medians.micros(medians.last("server CPU a message")));
+                            + Medians.micros(medians.last("server CPU per message")));
                 }
                 pair.check();
             }
         }
-        Report.print(medians, "lost 0, doubled 0, out of order 0");
+        Report.print(medians, "lost 0, duplicated 0, out of order 0");
         return 0;
     }
 
@@ -67,7 +67,7 @@ public final class ThroughputBench implements Callable<Integer> {
         long count = pair.sender().published() - before;
         medians.add("messages", count / seconds, Medians::rate);
         medians.add("bodies", count * (double) sizeBytes / seconds, Medians::megabytes);
-        medians.add("server CPU a message", (bed.cpuNs() - cpuNs) / (double) count, Medians::micros);
+        medians.add("server CPU per message", (bed.cpuNs() - cpuNs) / (double) count, Medians::micros);
         RawLimits.add(medians, options.folder(), sizeBytes);
     }
 }

@@ -3,8 +3,8 @@ package io.sluice.benchmark.messaging;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;
@@ -106,7 +106,7 @@ public final class TransactionBench implements Callable<Integer> {
                             JsonObject.of("shard", other).encode());
             for (int waited = 0; shardOf(server, group) != other; waited++) {
                 if (waited == PATIENCE_S) {
-                    throw new IOException(group + " does not get to shard " + other);
+                    throw new IOException(group + " did not move to shard " + other);
                 }
                 TimeUnit.SECONDS.sleep(1);
             }

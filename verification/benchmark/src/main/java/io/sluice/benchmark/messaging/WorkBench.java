@@ -3,8 +3,8 @@ package io.sluice.benchmark.messaging;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.Publisher;
 import io.sluice.client.ReceivedMessage;
 import io.sluice.client.Receiver;
@@ -144,7 +144,7 @@ public final class WorkBench implements Callable<Integer> {
         TimeUnit.SECONDS.sleep(options.seconds());
         commits = histogram();
         long count = times.getTotalCount();
-        medians.add("taken, acked and published", count * 1e9 / (System.nanoTime() - startNs), Medians::rate);
+        medians.add("received, acked and published", count * 1e9 / (System.nanoTime() - startNs), Medians::rate);
         medians.add("server CPU for each", (server.cpuNs() - cpuNs) / (double) count, Medians::micros);
         medians.add("from commit to confirm p50", (double) times.getValueAtPercentile(50), Medians::millis);
         medians.add("from commit to confirm p99", (double) times.getValueAtPercentile(99), Medians::millis);

@@ -117,7 +117,7 @@ public final class Cluster implements Bed {
             }
             Thread.sleep(50);
         }
-        throw new IOException("nobody leads " + shard);
+        throw new IOException("no node leads " + shard);
     }
 
     /** How many entries a node is behind, in the log where it is behind most. */

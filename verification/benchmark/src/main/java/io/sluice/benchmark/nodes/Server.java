@@ -91,7 +91,8 @@ public final class Server implements Bed {
     }
 
     /** The same through this node. */
-    public static String onboard(LocalNode node, String tenant, List<String> queues, JsonObject limits) throws IOException {
+    public static String onboard(LocalNode node, String tenant, List<String> queues, JsonObject limits)
+            throws IOException {
         JsonArray definitions = new JsonArray();
         queues.forEach(queue -> definitions.add(new JsonObject().put("name", queue)));
         JsonObject body = new JsonObject()
@@ -180,7 +181,7 @@ public final class Server implements Bed {
         process.waitFor();
         Matcher used = LIVE_BYTES.matcher(output);
         if (!used.find()) {
-            throw new IOException("jcmd GC.class_histogram did not say how much is live: " + output);
+            throw new IOException("jcmd GC.class_histogram did not report the live heap: " + output);
         }
         return Long.parseLong(used.group(1)) / 1024;
     }

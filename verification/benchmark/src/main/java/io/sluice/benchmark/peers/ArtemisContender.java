@@ -22,7 +22,7 @@ record ArtemisContender(ArtemisBroker broker) implements Contender {
 
     @Override
     public String terms() {
-        return "a confirmed message is forced to disk (NIO journal). Qpid JMS sends asynchronously, and acks each message.";
+        return "a confirmed message is fsynced (NIO journal). Qpid JMS sends asynchronously, and acks each message.";
     }
 
     @Override

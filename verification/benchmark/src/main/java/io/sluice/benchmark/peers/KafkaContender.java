@@ -33,13 +33,13 @@ final class KafkaContender implements Contender {
 
     @Override
     public String name() {
-        return forcing ? "forcing Kafka" : "Kafka";
+        return forcing ? "Kafka with fsync" : "Kafka";
     }
 
     @Override
     public String terms() {
         return "a confirmed message is "
-                + (forcing ? "forced to disk (flush.messages=1)" : "in the page cache, NOT forced to disk")
+                + (forcing ? "fsynced (flush.messages=1)" : "in the page cache, NOT fsynced")
                 + ". One partition with a replica on each node, acks=all, batch.size="
                 + KafkaLibrary.BATCH_BYTES
                 + ", linger.ms=5 (0 at the steady rate), fetches of 8 MB, offsets committed every 100 ms.";

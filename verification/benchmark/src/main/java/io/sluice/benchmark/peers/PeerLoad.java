@@ -1,11 +1,10 @@
 package io.sluice.benchmark.peers;
 
-import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.load.DueTime;
 import io.sluice.benchmark.load.Numbered;
 import io.sluice.benchmark.load.OpenMessages;
+import io.sluice.benchmark.measure.CpuWatch;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,15 @@
 package io.sluice.benchmark.peers;
 
 import io.sluice.benchmark.brokers.ArtemisBroker;
-import io.sluice.benchmark.measure.BarChart;
-import io.sluice.benchmark.nodes.Bed;
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.brokers.KafkaBroker;
+import io.sluice.benchmark.brokers.RabbitBroker;
+import io.sluice.benchmark.measure.BarChart;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.brokers.RabbitBroker;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Bed;
+import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.local.LocalCluster;
 import io.sluice.local.LocalNodeSpec;
 import java.io.IOException;
@@ -88,7 +88,7 @@ public final class PeersBench implements Callable<Integer> {
     @Option(
             names = "--rate",
             defaultValue = "2000",
-            description = "messages a second of the steady load; 0 for none (default: ${DEFAULT-VALUE})")
+            description = "messages per second of the steady load; 0 for none (default: ${DEFAULT-VALUE})")
     private int perSecond;
 
     @Mixin
@@ -166,7 +166,7 @@ public final class PeersBench implements Callable<Integer> {
         require(perSecond >= 0, "--rate must be 0 or more");
         require(
                 chartFile == null || !Files.isDirectory(chartFile) && Files.isDirectory(chartFile.resolveSibling(".")),
-                "--chart is " + chartFile + ": name a file in a folder that exists");
+                "--chart is " + chartFile + ": name a file in a directory that exists");
     }
 
     private void require(boolean holds, String problem) {
@@ -296,7 +296,7 @@ public final class PeersBench implements Callable<Integer> {
             }
         }
         return chart.svg(List.of(
-                Bed.title(nodeCount) + "1 producer, 1 consumer. Confirmed messages are forced to disk"
+                Bed.title(nodeCount) + "1 producer, 1 consumer. Confirmed messages are fsynced"
                         + (peers().contains("kafka") ? ", except by Kafka." : "."),
                 "Medians of " + options.runs() + " × " + options.seconds() + " s; " + Options.machine() + "."));
     }

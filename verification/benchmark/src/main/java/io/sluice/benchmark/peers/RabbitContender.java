@@ -1,9 +1,9 @@
 package io.sluice.benchmark.peers;
 
-import io.sluice.benchmark.brokers.RabbitBroker;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MessageProperties;
+import io.sluice.benchmark.brokers.RabbitBroker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -24,7 +24,7 @@ record RabbitContender(RabbitBroker broker) implements Contender {
 
     @Override
     public String terms() {
-        return "a confirmed message is forced to disk on a majority (quorum queue)."
+        return "a confirmed message is fsynced on a majority (quorum queue)."
                 + " Its Java client connects to the leader, and acks "
                 + ACK_EVERY + " at once.";
     }

@@ -34,7 +34,7 @@ final class SluiceContender implements Contender {
 
     @Override
     public String terms() {
-        return "a confirmed message is forced to disk on a majority of its nodes. The Java client acks each batch.";
+        return "a confirmed message is fsynced on a majority of its nodes. The Java client acks each batch.";
     }
 
     @Override

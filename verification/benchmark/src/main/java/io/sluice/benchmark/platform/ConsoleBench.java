@@ -1,13 +1,13 @@
 package io.sluice.benchmark.platform;
 
+import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.measure.Warmup;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.tenants.SteadyTenants;
-import io.sluice.benchmark.measure.Warmup;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -39,7 +39,7 @@ public final class ConsoleBench implements Callable<Integer> {
     @Option(
             names = "--rate",
             defaultValue = "0.2",
-            description = "messages a second of each tenant (default: ${DEFAULT-VALUE})")
+            description = "messages per second of each tenant (default: ${DEFAULT-VALUE})")
     private double rate;
 
     @Option(

@@ -1,11 +1,11 @@
 package io.sluice.benchmark.platform;
 
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.measure.ThreadFigures;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Cluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public final class IdleBench implements Callable<Integer> {
         for (int node = 0; node < nodeCount; node++) {
             ThreadFigures used = after.get(node).minus(before.get(node));
             medians.add("CPU of a node, of one core", used.cpuNs() / (options.seconds() * 1e9), Medians::percent);
-            medians.add("threads woken a second", used.wakeUps() / (double) options.seconds(), Medians::plain);
+            medians.add("threads woken per second", used.wakeUps() / (double) options.seconds(), Medians::plain);
             if (threads) {
                 Report.progress("n" + (node + 1) + ":");
                 used.top(TOP_THREADS, options.seconds()).forEach(Report::progress);

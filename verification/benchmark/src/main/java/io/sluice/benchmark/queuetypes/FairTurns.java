@@ -1,11 +1,11 @@
 package io.sluice.benchmark.queuetypes;
 
+import io.sluice.benchmark.load.Numbered;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.load.Numbered;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;

@@ -3,8 +3,8 @@ package io.sluice.benchmark.queuetypes;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;
 import io.sluice.client.Publisher;
@@ -89,14 +89,14 @@ final class SelectorRouting implements Measurement {
 
     private static void measure(Server server, Publisher publisher, String way, long eachNs, Medians medians)
             throws InterruptedException {
-        String first = way + SHAPES.get(0).label + ": server CPU a message, ns";
+        String first = way + SHAPES.get(0).label + ": server CPU per message, ns";
         for (Shape shape : SHAPES) {
             long cpuNs = server.cpuNs();
             long startNs = System.nanoTime();
             double count = (double) flood(publisher, shape, startNs + eachNs);
             double costNs = (server.cpuNs() - cpuNs) / count;
             medians.add(way + shape.label, count * 1e9 / (System.nanoTime() - startNs), Medians::rate);
-            medians.add(way + shape.label + ": server CPU a message, ns", costNs, Medians::plain);
+            medians.add(way + shape.label + ": server CPU per message, ns", costNs, Medians::plain);
             medians.add(way + shape.label + ": of that with 1", costNs / medians.last(first), Medians::percent);
         }
     }

@@ -1,13 +1,13 @@
 package io.sluice.benchmark.queuetypes;
 
-import io.sluice.benchmark.tenants.BesideFloods;
 import io.sluice.benchmark.brokers.KafkaBroker;
+import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
+import io.sluice.benchmark.tenants.BesideFloods;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;

@@ -1,8 +1,8 @@
 package io.sluice.benchmark.recovery;
 
+import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.PublisherOptions;
@@ -64,7 +64,7 @@ public final class CrashBench implements Callable<Integer> {
                         + pair.sender().confirmed().cardinality() + ", rejected "
                         + pair.sender().rejected() + ", received "
                         + pair.receiver().received() + ", redelivered with a raised count "
-                        + pair.receiver().checker().redelivered() + ", lost 0, doubled 0, out of order 0");
+                        + pair.receiver().checker().redelivered() + ", lost 0, duplicated 0, out of order 0");
             }
         }
         return 0;

@@ -1,10 +1,10 @@
 package io.sluice.benchmark.recovery;
 
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.load.GapSender;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.nodes.Cluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class FailoverBench implements Callable<Integer> {
     @Option(
             names = "--rate",
             defaultValue = "200",
-            description = "messages a second of each publisher (default: ${DEFAULT-VALUE})")
+            description = "messages per second of each publisher (default: ${DEFAULT-VALUE})")
     private double perSecond;
 
     private long confirmed;
@@ -46,7 +46,7 @@ public final class FailoverBench implements Callable<Integer> {
                         + Medians.millis(medians.last("the killed node")));
             }
         }
-        Report.print(medians, times + " kills, " + confirmed + " confirmed: lost 0, doubled 0, out of order 0");
+        Report.print(medians, times + " kills, " + confirmed + " confirmed: lost 0, duplicated 0, out of order 0");
         return 0;
     }
 

@@ -1,14 +1,14 @@
 package io.sluice.benchmark.sharing;
 
-import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.load.DeliveryChecker;
-import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.load.MeasuringConsumer;
-import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.load.Numbered;
+import io.sluice.benchmark.measure.CpuWatch;
+import io.sluice.benchmark.measure.Measurement;
+import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;

@@ -1,13 +1,13 @@
 package io.sluice.benchmark.sharing;
 
-import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.load.MeasuringConsumer;
+import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.BatchHandler;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Delivery;

@@ -1,9 +1,9 @@
 package io.sluice.benchmark.singlemessages;
 
-import io.sluice.benchmark.nodes.ClientLoop;
-import io.sluice.benchmark.measure.Options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.measure.Options;
+import io.sluice.benchmark.nodes.ClientLoop;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

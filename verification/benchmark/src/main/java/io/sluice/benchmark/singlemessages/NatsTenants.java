@@ -1,9 +1,9 @@
 package io.sluice.benchmark.singlemessages;
 
-import io.sluice.benchmark.nodes.ClientLoop;
-import io.sluice.benchmark.brokers.NatsBroker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.brokers.NatsBroker;
+import io.sluice.benchmark.nodes.ClientLoop;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.sluice.benchmark.singlemessages;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
-import io.sluice.benchmark.brokers.RabbitBroker;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
@@ -9,6 +7,8 @@ import com.rabbitmq.client.MessageProperties;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.sluice.benchmark.brokers.RabbitBroker;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

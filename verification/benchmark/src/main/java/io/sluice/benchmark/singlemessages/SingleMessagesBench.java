@@ -1,14 +1,14 @@
 package io.sluice.benchmark.singlemessages;
 
-import io.sluice.benchmark.nodes.Bed;
-import io.sluice.benchmark.nodes.Cluster;
-import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.brokers.NatsBroker;
-import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.brokers.RabbitBroker;
+import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.RateSearch;
 import io.sluice.benchmark.measure.Report;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Bed;
+import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ public final class SingleMessagesBench implements Callable<Integer> {
             names = "--rates",
             split = ",",
             defaultValue = "2000,10000",
-            description = "total messages a second; the warm-up uses them too (default: ${DEFAULT-VALUE})")
+            description = "total messages per second; the warm-up uses them too (default: ${DEFAULT-VALUE})")
     private List<Integer> rates;
 
     @Option(
@@ -252,18 +252,19 @@ public final class SingleMessagesBench implements Callable<Integer> {
         String at = "at " + Medians.rate(rate) + ", ";
         add(at + "p50", of(results, TenantLoad.Result::p50Ns), Medians::millis);
         add(at + "p99", of(results, TenantLoad.Result::p99Ns), Medians::millis);
-        add(at + "server CPU a message", of(results, TenantLoad.Result::serverNs), Medians::micros);
+        add(at + "server CPU per message", of(results, TenantLoad.Result::serverNs), Medians::micros);
         add(at + "server's JIT compilers beside that", of(results, TenantLoad.Result::compilerPart), Medians::percent);
-        add(at + "clients' CPU a message", of(results, TenantLoad.Result::clientNs), Medians::micros);
-        add(at + "server's wake-ups a message", of(results, TenantLoad.Result::wakeUps), Medians::plain);
+        add(at + "clients' CPU per message", of(results, TenantLoad.Result::clientNs), Medians::micros);
+        add(at + "server's wake-ups per message", of(results, TenantLoad.Result::wakeUps), Medians::plain);
         for (Side side : sides) {
             if (!Objects.requireNonNull(results.get(side)).keptUp()) {
                 overloads.add(
-                        side.name + " could not sustain " + Medians.rate(rate) + ", so that trial has no figures.");
+                        side.name + " could not sustain " + Medians.rate(rate) + ", so that trial has no results.");
             }
         }
         results.forEach((side, result) -> result.counts()
-                .forEach((name, count) -> medians.add(at + name + " a message: " + side.name, count, Medians::plain)));
+                .forEach(
+                        (name, count) -> medians.add(at + name + " per message: " + side.name, count, Medians::plain)));
     }
 
     private static ToDoubleFunction<Side> of(
@@ -303,7 +304,7 @@ public final class SingleMessagesBench implements Callable<Integer> {
             }
             medians.add(period + "p50: " + side.name, result.p50Ns(), Medians::millis);
             medians.add(period + "p99: " + side.name, result.p99Ns(), Medians::millis);
-            medians.add(period + "server CPU a message: " + side.name, result.serverNs(), Medians::micros);
+            medians.add(period + "server CPU per message: " + side.name, result.serverNs(), Medians::micros);
             medians.add(period + "compilers, of one core: " + side.name, result.compilerPart(), Medians::percent);
             begin = end;
         }

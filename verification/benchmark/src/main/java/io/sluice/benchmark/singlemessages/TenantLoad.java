@@ -1,9 +1,9 @@
 package io.sluice.benchmark.singlemessages;
 
-import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.load.DueTime;
 import io.sluice.benchmark.load.Numbered;
 import io.sluice.benchmark.load.OpenMessages;
+import io.sluice.benchmark.measure.CpuWatch;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.sluice.benchmark.storage;
 
 import io.sluice.benchmark.load.DeliveryChecker;
 import io.sluice.benchmark.load.MeasuringConsumer;
+import io.sluice.benchmark.load.Sender;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.load.Sender;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.Consumer;
 import io.sluice.client.ConsumerOptions;
@@ -57,7 +57,7 @@ public final class BacklogBench implements Callable<Integer> {
             Report.progress("run " + (run + 1) + " of " + options.runs() + ": drained at "
                     + Medians.rate(medians.last("drained")));
         }
-        Report.print(medians, "lost 0, doubled 0, out of order 0 in every run");
+        Report.print(medians, "lost 0, duplicated 0, out of order 0 in every run");
         return 0;
     }
 
@@ -72,7 +72,7 @@ public final class BacklogBench implements Callable<Integer> {
             sender.await(TIMEOUT_MS);
             medians.add("published and confirmed", messages / ((System.nanoTime() - startNs) / 1e9), Medians::rate);
             medians.add(
-                    "server CPU a message published",
+                    "server CPU per published message",
                     (server.node().cpuNs() - cpuNs) / (double) messages,
                     Medians::micros);
             if (sender.rejected() > 0) {
@@ -94,13 +94,13 @@ public final class BacklogBench implements Callable<Integer> {
             receiver.await(messages, TIMEOUT_MS);
             medians.add("drained", messages / ((System.nanoTime() - startNs) / 1e9), Medians::rate);
             medians.add(
-                    "server CPU a message drained",
+                    "server CPU per drained message",
                     (server.node().cpuNs() - cpuNs) / (double) messages,
                     Medians::micros);
         }
         DeliveryChecker checker = receiver.checker();
         if (checker.lost(confirmed) + checker.doubled() + checker.outOfOrder() > 0) {
-            throw new IllegalStateException("lost " + checker.lost(confirmed) + ", doubled " + checker.doubled()
+            throw new IllegalStateException("lost " + checker.lost(confirmed) + ", duplicated " + checker.doubled()
                     + ", out of order " + checker.outOfOrder());
         }
     }

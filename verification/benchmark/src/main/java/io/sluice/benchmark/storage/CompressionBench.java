@@ -1,12 +1,12 @@
 package io.sluice.benchmark.storage;
 
 import io.sluice.benchmark.load.JsonRecords;
+import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.Publisher;
 import io.sluice.client.SluiceClient;
 import io.sluice.protocol.Message;
@@ -77,7 +77,7 @@ public final class CompressionBench implements Callable<Integer> {
         List<byte[]> bodies = bodies();
         double kafkaBytes = kafkaBytes(bodies);
         Medians medians = new Medians("JSON orders of 249 B");
-        medians.add("bytes a record, Kafka's producer with zstd", kafkaBytes, Medians::plain);
+        medians.add("bytes per record, Kafka's producer with zstd", kafkaBytes, Medians::plain);
         List<String> flags = List.of("--log-shards=1", "--log-consolidate-after-ms=" + (SINGLES_MS + 500));
         try (Server server = Server.start(options, flags)) {
             String key = server.onboard(TENANT, List.of("q"), new JsonObject());
@@ -146,7 +146,7 @@ public final class CompressionBench implements Callable<Integer> {
                     long cpuNs = server.cpuNs();
                     double count = (double) flood.run(durationNs);
                     medians.add(
-                            "server CPU a message, " + mode.label, (server.cpuNs() - cpuNs) / count, Medians::micros);
+                            "server CPU per message, " + mode.label, (server.cpuNs() - cpuNs) / count, Medians::micros);
                     medians.add("messages, " + mode.label, count / options.seconds(), Medians::rate);
                     addBytes(medians, "batched", mode, (server.loggedBytes() - bytes) / count, kafkaBytes);
                 }

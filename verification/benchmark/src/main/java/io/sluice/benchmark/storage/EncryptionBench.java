@@ -1,11 +1,11 @@
 package io.sluice.benchmark.storage;
 
+import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,7 +47,7 @@ public final class EncryptionBench implements Callable<Integer> {
                 pair.check();
             }
         }
-        Report.print(medians, "lost 0, doubled 0, out of order 0");
+        Report.print(medians, "lost 0, duplicated 0, out of order 0");
         return 0;
     }
 
@@ -65,6 +65,6 @@ public final class EncryptionBench implements Callable<Integer> {
         double count = (double) (pair.sender().published() - before);
         String state = on ? "on" : "off";
         medians.add("messages, " + state, count * 1e9 / (System.nanoTime() - startNs), Medians::rate);
-        medians.add("server CPU a message, " + state, (server.cpuNs() - cpuNs) / count, Medians::micros);
+        medians.add("server CPU per message, " + state, (server.cpuNs() - cpuNs) / count, Medians::micros);
     }
 }

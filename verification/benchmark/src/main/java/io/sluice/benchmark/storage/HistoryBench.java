@@ -1,13 +1,13 @@
 package io.sluice.benchmark.storage;
 
-import io.sluice.benchmark.nodes.BackupRunner;
-import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.load.GapSender;
-import io.sluice.benchmark.measure.LineChart;
-import io.sluice.benchmark.nodes.NodeFootprint;
 import io.sluice.benchmark.load.Numbered;
+import io.sluice.benchmark.measure.LineChart;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.nodes.BackupRunner;
+import io.sluice.benchmark.nodes.Cluster;
+import io.sluice.benchmark.nodes.NodeFootprint;
 import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.Publisher;
@@ -80,7 +80,8 @@ public final class HistoryBench implements Callable<Integer> {
     public Integer call() throws Exception {
         if (sizes.get(0) < TENANTS * STREAMS
                 || !sizes.equals(sizes.stream().sorted().toList())) {
-            throw new ParameterException(spec.commandLine(), "--messages must rise, and begin with at least 20");
+            throw new ParameterException(
+                    spec.commandLine(), "--messages must be in ascending order, and begin with at least 20");
         }
         try (Cluster cluster = Cluster.start(options, NODES)) {
             for (int tenant = 0; tenant < TENANTS; tenant++) {

@@ -82,7 +82,7 @@ public final class LongStreamBench implements Callable<Integer> {
             String key = server.onboard(TENANT, List.of(), new JsonObject());
             JsonObject stream =
                     JsonObject.of("form", "stream", "maxMessages", 0, "maxAgeMs", TimeUnit.DAYS.toMillis(7));
-            measure(server, "make the stream", () -> server.define(TENANT, "history", stream));
+            measure(server, "create the stream", () -> server.define(TENANT, "history", stream));
             try (SluiceClient client = server.client(TENANT, key)) {
                 measure(server, "publish", () -> fill(client));
             }

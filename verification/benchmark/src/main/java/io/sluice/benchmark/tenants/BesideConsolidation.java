@@ -1,13 +1,13 @@
 package io.sluice.benchmark.tenants;
 
+import io.sluice.benchmark.load.Numbered;
+import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.load.Numbered;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.PublishRejectedException;
 import io.sluice.client.Publisher;
 import io.sluice.client.PublisherOptions;

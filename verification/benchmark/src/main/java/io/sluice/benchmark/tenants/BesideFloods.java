@@ -1,18 +1,18 @@
 package io.sluice.benchmark.tenants;
 
-import io.sluice.benchmark.nodes.Cluster;
+import io.sluice.benchmark.chaos.disk.DiskOrder;
+import io.sluice.benchmark.chaos.disk.FaultyDisks;
+import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.machine.RawLimits;
 import io.sluice.benchmark.measure.CpuFigures;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
-import io.sluice.benchmark.machine.RawLimits;
 import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Cluster;
 import io.sluice.benchmark.nodes.SegmentFigures;
 import io.sluice.benchmark.nodes.Server;
-import io.sluice.benchmark.measure.Warmup;
-import io.sluice.benchmark.chaos.disk.DiskOrder;
-import io.sluice.benchmark.chaos.disk.FaultyDisks;
 import io.sluice.client.PublisherOptions;
 import io.sluice.local.LocalNodeSpec;
 import io.vertx.core.json.JsonObject;

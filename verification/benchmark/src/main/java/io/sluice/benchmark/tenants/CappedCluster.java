@@ -1,18 +1,18 @@
 package io.sluice.benchmark.tenants;
 
+import io.sluice.benchmark.chaos.disk.DiskOrder;
+import io.sluice.benchmark.chaos.disk.FaultyDisks;
 import io.sluice.benchmark.load.ClientFlood;
-import io.sluice.benchmark.nodes.ClientLoop;
-import io.sluice.benchmark.nodes.Cluster;
+import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.load.RateLimitedTenant;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
-import io.sluice.benchmark.load.RateLimitedTenant;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
-import io.sluice.benchmark.chaos.disk.DiskOrder;
-import io.sluice.benchmark.chaos.disk.FaultyDisks;
+import io.sluice.benchmark.nodes.ClientLoop;
+import io.sluice.benchmark.nodes.Cluster;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.client.ClientOptions;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.VertxSluice;

@@ -5,8 +5,8 @@ import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import java.util.Arrays;
 
 /** Tenants of equal weight that publish as fast as they can: how equal is what they get? */
@@ -34,8 +34,8 @@ final class EqualFloods implements Measurement {
                 long all = Arrays.stream(count).sum();
                 medians.add("Jain's index", jain(count), value -> "%.4f".formatted(value));
                 medians.add("messages of all", all / seconds, Medians::rate);
-                medians.add("least of a tenant", Arrays.stream(count).min().orElseThrow() / seconds, Medians::rate);
-                medians.add("most of a tenant", Arrays.stream(count).max().orElseThrow() / seconds, Medians::rate);
+                medians.add("minimum of a tenant", Arrays.stream(count).min().orElseThrow() / seconds, Medians::rate);
+                medians.add("maximum of a tenant", Arrays.stream(count).max().orElseThrow() / seconds, Medians::rate);
                 cpu.add(medians, "", all);
                 Report.progress("run " + (run + 1) + " of " + options.runs() + ": " + medians.last("Jain's index")
                         + ", " + Medians.rate(medians.last("messages of all")));

@@ -1,14 +1,14 @@
 package io.sluice.benchmark.tenants;
 
+import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.machine.RawLimits;
 import io.sluice.benchmark.measure.CpuFigures;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
-import io.sluice.benchmark.machine.RawLimits;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -85,7 +85,7 @@ final class FlatOut implements Measurement {
         medians.add(name, count / ((System.nanoTime() - startNs) / 1e9), Medians::rate);
         cpu.add(medians, name + ": ", count);
         Report.progress(name + ": " + Medians.rate(medians.last(name)) + ", "
-                + Medians.micros(medians.last(name + ": server CPU a message")));
+                + Medians.micros(medians.last(name + ": server CPU per message")));
     }
 
     /** For so long, and until all is confirmed and received. Answers how many messages that were. */

@@ -18,7 +18,7 @@ public final class NeighbourBench implements Callable<Integer> {
     @Mixin
     private Warmup warmup;
 
-    @Option(names = "--rate", defaultValue = "500", description = "messages a second of the steady tenant")
+    @Option(names = "--rate", defaultValue = "500", description = "messages per second of the steady tenant")
     private double perSecond;
 
     @Option(names = "--floods", defaultValue = "4", description = "number of noisy neighbours")

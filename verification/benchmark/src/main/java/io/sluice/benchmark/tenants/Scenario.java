@@ -15,7 +15,7 @@ enum Scenario {
             new FlatOut()),
     BESIDE_FLOODS(
             "beside-floods",
-            "a tenant at 500 msg/s beside 4 floods: in their first 5 s on a young node, and after the warm-up",
+            "a tenant at 500 msg/s beside 4 floods: in their first 5 s on a new node, and after the warm-up",
             BesideFloods.USUAL),
     BESIDE_CONSUMED(
             "beside-consumed",
@@ -28,7 +28,7 @@ enum Scenario {
             new CappedCluster()),
     BESIDE_CONSOLIDATION(
             "beside-consolidation",
-            "a tenant at 500 msg/s beside streams that get 10,000 single messages a second; a run is six times"
+            "a tenant at 500 msg/s beside streams that get 10,000 single messages per second; a run is six times"
                     + " --seconds, and at least a minute",
             new BesideConsolidation()),
     SMALL_TENANTS(

@@ -1,15 +1,15 @@
 package io.sluice.benchmark.tenants;
 
-import io.sluice.benchmark.measure.CpuFigures;
 import io.sluice.benchmark.load.DueTime;
+import io.sluice.benchmark.load.Pair;
+import io.sluice.benchmark.machine.RawLimits;
+import io.sluice.benchmark.measure.CpuFigures;
 import io.sluice.benchmark.measure.Measurement;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.load.Pair;
-import io.sluice.benchmark.machine.RawLimits;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +35,8 @@ public record SteadyTenants(int tenants, double perSecond, boolean ownRuntimes) 
                 RawLimits.addSmall(medians, options.folder(), SIZE_BYTES);
                 Report.progress("run " + (run + 1) + " of " + options.runs() + ": p50 "
                         + Medians.millis(medians.last("publish to consume p50")) + ", p99 "
-                        + Medians.millis(medians.last("publish to consume p99")) + ", server CPU a message "
-                        + Medians.micros(medians.last("server CPU a message")));
+                        + Medians.millis(medians.last("publish to consume p99")) + ", server CPU per message "
+                        + Medians.micros(medians.last("server CPU per message")));
             }
             for (Pair pair : pairs) {
                 pair.check();

@@ -15,7 +15,7 @@ final class InsistenceTest {
     private int failTwice() throws IOException {
         return switch (++attempts) {
             case 1 -> throw new IOException("no leader");
-            case 2 -> throw new SluiceException(ErrorCode.UNAVAILABLE, "no answer");
+            case 2 -> throw new SluiceException(ErrorCode.UNAVAILABLE, "no response");
             default -> attempts;
         };
     }

@@ -1,8 +1,8 @@
 package io.sluice.mixed.clients;
 
-import io.sluice.benchmark.drivers.KafkaFrames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.drivers.KafkaFrames;
 import io.sluice.client.Delivery;
 import io.sluice.mixed.run.Finding;
 import io.sluice.mixed.run.Result;
@@ -51,8 +51,7 @@ public final class KafkaClient implements Client {
         String user = door.login().tenant() + "/" + door.group();
         ask(new ApiVersionsRequestData().setClientSoftwareName("mixed"), 3);
         ask(KafkaFrames.handshake(), 1);
-        if (!call(KafkaFrames.authenticate(user, door.login().secret()), 1)
-                .done()) {
+        if (!call(KafkaFrames.authenticate(user, door.login().secret()), 1).done()) {
             socket.close();
             throw new IOException("the login is refused");
         }

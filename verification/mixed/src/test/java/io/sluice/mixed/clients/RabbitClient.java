@@ -1,6 +1,5 @@
 package io.sluice.mixed.clients;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.rabbitmq.client.AMQP;
@@ -8,6 +7,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.mixed.run.Target;
 import java.io.IOException;
 import java.net.Socket;
@@ -32,7 +32,8 @@ public final class RabbitClient implements Client {
     }
 
     RabbitClient(Door door) throws IOException, TimeoutException {
-        ConnectionFactory factory = RabbitLogin.factory(door.login().tenant(), door.login().secret());
+        ConnectionFactory factory =
+                RabbitLogin.factory(door.login().tenant(), door.login().secret());
         factory.setHost(door.address("amqp").getHost());
         factory.setPort(door.address("amqp").getPort());
         factory.setVirtualHost(door.login().tenant() + "/" + door.group());

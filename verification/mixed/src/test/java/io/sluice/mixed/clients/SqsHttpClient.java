@@ -1,8 +1,8 @@
 package io.sluice.mixed.clients;
 
-import io.sluice.benchmark.drivers.SqsCredentials;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.mixed.run.Reply;
 import io.sluice.mixed.run.Target;
 import io.vertx.core.json.JsonObject;
@@ -38,7 +38,8 @@ public final class SqsHttpClient implements Client {
 
     public Reply call(String action, JsonObject fields) {
         URI endpoint = URI.create(door.nodes().node(door.node()).http());
-        var credentials = new SqsCredentials(endpoint, "local", door.login().accessKeyId(), door.login().secret());
+        var credentials = new SqsCredentials(
+                endpoint, "local", door.login().accessKeyId(), door.login().secret());
         byte[] body = fields.encode().getBytes(UTF_8);
         return door.nodes().send(door.node(), "POST", "/", credentials.jsonHeaders(action, body), body);
     }

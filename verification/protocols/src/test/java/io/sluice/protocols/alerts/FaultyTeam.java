@@ -1,7 +1,7 @@
 package io.sluice.protocols.alerts;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import com.rabbitmq.client.ConnectionFactory;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.client.ConsumerOptions;
 import io.sluice.client.DeliveryHandler;
 import io.sluice.client.Publisher;
@@ -101,7 +101,8 @@ final class FaultyTeam implements AutoCloseable {
     }
 
     com.rabbitmq.client.Connection rabbit(String key) throws Exception {
-        ConnectionFactory factory = RabbitLogin.factory("amqp://" + account.name() + ":" + key + "@" + account.node().address("amqp"));
+        ConnectionFactory factory = RabbitLogin.factory(
+                "amqp://" + account.name() + ":" + key + "@" + account.node().address("amqp"));
         com.rabbitmq.client.Connection connection = factory.newConnection();
         keep(connection::abort);
         return connection;

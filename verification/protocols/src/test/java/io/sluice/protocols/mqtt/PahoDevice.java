@@ -1,8 +1,8 @@
 package io.sluice.protocols.mqtt;
 
-import io.sluice.benchmark.drivers.PahoLogin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.drivers.PahoLogin;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.NodeTls;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.sluice.protocols.routing;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.protocols.Account;
 import io.sluice.protocols.SharedNodes;
 import io.sluice.testsupport.Eventually;

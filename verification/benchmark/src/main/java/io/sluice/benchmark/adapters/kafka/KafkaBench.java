@@ -1,19 +1,19 @@
 package io.sluice.benchmark.adapters.kafka;
 
-import io.sluice.benchmark.drivers.KafkaLogin;
-import io.sluice.benchmark.nodes.Cluster;
-import io.sluice.benchmark.brokers.KafkaBroker;
-import io.sluice.benchmark.brokers.KafkaLibrary;
-import io.sluice.benchmark.measure.Medians;
-import io.sluice.benchmark.measure.Options;
-import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
-import io.sluice.benchmark.measure.StolenTime;
-import io.sluice.benchmark.measure.Warmup;
 import io.sluice.benchmark.adapters.kafka.KafkaCommitLoad.Committed;
 import io.sluice.benchmark.adapters.kafka.KafkaLoad.Alone;
 import io.sluice.benchmark.adapters.kafka.KafkaLoad.Flooded;
 import io.sluice.benchmark.adapters.kafka.KafkaLoad.Side;
+import io.sluice.benchmark.brokers.KafkaBroker;
+import io.sluice.benchmark.brokers.KafkaLibrary;
+import io.sluice.benchmark.drivers.KafkaLogin;
+import io.sluice.benchmark.measure.Medians;
+import io.sluice.benchmark.measure.Options;
+import io.sluice.benchmark.measure.Report;
+import io.sluice.benchmark.measure.StolenTime;
+import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Cluster;
+import io.sluice.benchmark.nodes.Server;
 import io.sluice.local.LocalNodeSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,7 +141,7 @@ public final class KafkaBench implements Callable<Integer> {
             sides.add(sluice("before", other, plan));
         }
         if (kafka != null && !noForcing) {
-            sides.add(kafka("forcing Kafka", kafka, Map.of("flush.messages", "1")));
+            sides.add(kafka("Kafka with fsync", kafka, Map.of("flush.messages", "1")));
         }
         if (kafka != null) {
             sides.add(kafka("default Kafka", kafka, Map.of()));
@@ -216,11 +216,11 @@ public final class KafkaBench implements Callable<Integer> {
         }
         String of = zstd ? "JSON with zstd, " : "";
         compare(medians, of + "produced", alone, Alone::producedPerSecond, Medians::rate);
-        compare(medians, of + "server CPU a produced record", alone, Alone::produceCpuNs, Medians::micros);
+        compare(medians, of + "server CPU per produced record", alone, Alone::produceCpuNs, Medians::micros);
         compare(medians, of + "consumed", alone, Alone::consumedPerSecond, Medians::rate);
-        compare(medians, of + "server CPU a consumed record", alone, Alone::consumeCpuNs, Medians::micros);
-        compare(medians, of + "bytes stored a record", alone, Alone::storedBytes, Medians::plain);
-        compare(medians, of + "bytes sent a consumed record", alone, Alone::sentBytes, Medians::plain);
+        compare(medians, of + "server CPU per consumed record", alone, Alone::consumeCpuNs, Medians::micros);
+        compare(medians, of + "bytes stored per record", alone, Alone::storedBytes, Medians::plain);
+        compare(medians, of + "bytes sent per consumed record", alone, Alone::sentBytes, Medians::plain);
     }
 
     private void transactions(Medians medians, int seconds, int partitions) throws Exception {
@@ -236,7 +236,7 @@ public final class KafkaBench implements Callable<Integer> {
                 Committed::perSecond,
                 Medians::rate);
         compare(medians, of + "p50 of a transaction", committed, Committed::p50Ns, Medians::millis);
-        compare(medians, of + "server CPU a transaction", committed, Committed::cpuNs, Medians::millis);
+        compare(medians, of + "server CPU per transaction", committed, Committed::cpuNs, Medians::millis);
     }
 
     private void besideFloods(Medians medians, int seconds) throws Exception {

@@ -1,7 +1,7 @@
 package io.sluice.benchmark.adapters.kafka;
 
-import io.sluice.benchmark.measure.CpuWatch;
 import io.sluice.benchmark.brokers.KafkaLibrary;
+import io.sluice.benchmark.measure.CpuWatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.sluice.benchmark.adapters.kafka;
 
-import io.sluice.benchmark.load.DueTime;
 import io.sluice.benchmark.brokers.KafkaLibrary;
+import io.sluice.benchmark.load.DueTime;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;

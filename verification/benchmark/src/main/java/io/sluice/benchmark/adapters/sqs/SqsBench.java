@@ -1,14 +1,14 @@
 package io.sluice.benchmark.adapters.sqs;
 
+import io.sluice.benchmark.brokers.ElasticMq;
+import io.sluice.benchmark.drivers.SqsCaller;
 import io.sluice.benchmark.drivers.SqsCredentials;
 import io.sluice.benchmark.measure.CpuWatch;
-import io.sluice.benchmark.brokers.ElasticMq;
 import io.sluice.benchmark.measure.Medians;
 import io.sluice.benchmark.measure.Options;
 import io.sluice.benchmark.measure.Report;
-import io.sluice.benchmark.nodes.Server;
-import io.sluice.benchmark.drivers.SqsCaller;
 import io.sluice.benchmark.measure.Warmup;
+import io.sluice.benchmark.nodes.Server;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -114,7 +114,8 @@ public final class SqsBench implements Callable<Integer> {
             List<Contender> contenders = new ArrayList<>();
             contenders.add(new Contender("Sluice", onboard(server), server::cpuNs, true));
             if (peer != null) {
-                contenders.add(new Contender("ElasticMQ", new SqsCredentials(peer.endpoint(), "x", "x"), peer::cpuNs, false));
+                contenders.add(
+                        new Contender("ElasticMQ", new SqsCredentials(peer.endpoint(), "x", "x"), peer::cpuNs, false));
             }
             Warmup.rounds(warmupRuns, () -> measureAll(contenders, new Medians("warm-up")));
             for (int run = 1; run <= options.runs(); run++) {
@@ -159,7 +160,8 @@ public final class SqsBench implements Callable<Integer> {
                     name + "sent, received and deleted in tens",
                     passed * 1e9 / (System.nanoTime() - startNs),
                     Medians::rate);
-            medians.add(name + "server CPU a message", (contender.cpuNs.getAsLong() - cpuNs) / passed, Medians::micros);
+            medians.add(
+                    name + "server CPU per message", (contender.cpuNs.getAsLong() - cpuNs) / passed, Medians::micros);
             Histogram times = load.sendAlone(forNs / 3);
             medians.add(name + "single send, p50", (double) times.getValueAtPercentile(50), Medians::millis);
             medians.add(name + "single send, p99", (double) times.getValueAtPercentile(99), Medians::millis);
@@ -186,7 +188,7 @@ public final class SqsBench implements Callable<Integer> {
             cpuNs = contender.cpuNs.getAsLong();
             double answered = (double) load.askHealth(forNs);
             medians.add(
-                    name + "server CPU for a plain HTTP answer",
+                    name + "server CPU for a plain HTTP response",
                     (contender.cpuNs.getAsLong() - cpuNs) / answered,
                     Medians::micros);
         }

@@ -1,7 +1,7 @@
 package io.sluice.benchmark.adapters.sqs;
 
-import io.sluice.benchmark.drivers.SqsSdk;
 import io.sluice.benchmark.drivers.SqsCredentials;
+import io.sluice.benchmark.drivers.SqsSdk;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,10 +1,10 @@
 package io.sluice.benchmark.chaos.protocols;
 
 import io.sluice.benchmark.drivers.KafkaLogin;
-import java.util.stream.Collectors;
 import io.sluice.local.LocalCluster;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -15,7 +15,8 @@ public final class KafkaAccess {
     private final Map<String, Object> common;
 
     public KafkaAccess(LocalCluster cluster, String user, String key) {
-        String servers = cluster.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(","));
+        String servers =
+                cluster.nodes().stream().map(node -> node.address("kafka")).collect(Collectors.joining(","));
         common = new HashMap<>(KafkaLogin.settings(servers, user, key));
         common.put("metric.reporters", "");
         common.put("request.timeout.ms", ProtocolClient.TIMEOUT_MS);

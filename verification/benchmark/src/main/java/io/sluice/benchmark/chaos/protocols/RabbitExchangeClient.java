@@ -1,6 +1,5 @@
 package io.sluice.benchmark.chaos.protocols;
 
-import io.sluice.benchmark.drivers.RabbitLogin;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Channel;
@@ -8,6 +7,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.Envelope;
+import io.sluice.benchmark.drivers.RabbitLogin;
 import io.sluice.local.LocalNode;
 import java.io.IOException;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class RabbitExchangeClient implements ProtocolClient {
                 .build();
         channel.basicPublish(EXCHANGE, key, properties, body);
         if (!channel.waitForConfirms(TIMEOUT_MS) || nacked) {
-            throw new IOException("the node answered with basic.nack");
+            throw new IOException("the node responded with basic.nack");
         }
     }
 

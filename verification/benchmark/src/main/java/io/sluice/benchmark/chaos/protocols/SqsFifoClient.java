@@ -1,11 +1,11 @@
 package io.sluice.benchmark.chaos.protocols;
 
-import io.sluice.benchmark.drivers.SqsSdk;
-import io.sluice.benchmark.drivers.SqsCredentials;
 import static software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName.ALL;
 import static software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName.APPROXIMATE_RECEIVE_COUNT;
 import static software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName.MESSAGE_GROUP_ID;
 
+import io.sluice.benchmark.drivers.SqsCredentials;
+import io.sluice.benchmark.drivers.SqsSdk;
 import io.sluice.local.LocalNode;
 import java.net.URI;
 import java.time.Duration;

@@ -38,7 +38,7 @@ public enum AttackKind {
             2,
             ConnectionStorm::new),
     FAILED_LOGINS(
-            "failed-logins", "wrong keys of the victim, from the victim's address and others", 2, LoginFlood::new),
+            "failed-logins", "wrong API keys of the victim, from the victim's address and others", 2, LoginFlood::new),
     HALF_FRAMES(
             "half-frames",
             "2,000 connections without login, each with a frame or an HTTP request that never ends",
@@ -51,7 +51,7 @@ public enum AttackKind {
             target -> new HalfFrames(target, true)),
     NEVER_READING(
             "never-reading",
-            "480 connections that read neither the large messages nor the answers that they are owed",
+            "480 connections that read neither the large messages nor the responses to their requests",
             1,
             NeverReading::new,
             NeverReading::prepare),
@@ -117,7 +117,7 @@ public enum AttackKind {
             Inflation::storeLargest),
     AMQP_INFLATION(
             "amqp-inflation",
-            "400 clients of AMQP 1.0 take such messages, a third of them with a shut window",
+            "400 clients of AMQP 1.0 take such messages, a third of them with a closed window",
             1,
             target -> new Inflation(target, new AmqpInflation(target)),
             Inflation::storeLargest),
@@ -141,7 +141,7 @@ public enum AttackKind {
             JsonInflation::prepare),
     TENANT_DELETION(
             "tenant-deletion",
-            "a tenant with 10,000 queues is deleted and made again",
+            "a tenant with 10,000 queues is deleted and recreated",
             1,
             TenantDeletion::new,
             TenantDeletion::prepare);

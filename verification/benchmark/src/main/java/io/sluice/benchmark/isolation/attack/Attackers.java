@@ -13,7 +13,7 @@ import java.util.List;
  */
 public final class Attackers {
     /** In the tally: how often an attack failed and was started again. */
-    public static final String RESTARTS = "begun anew";
+    public static final String RESTARTS = "restarted";
 
     private static final int REPORT_MS = 200;
     private static final int REST_MS = 1;

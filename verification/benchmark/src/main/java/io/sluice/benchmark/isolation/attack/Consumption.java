@@ -71,7 +71,7 @@ final class Consumption implements Attack {
         if (frame instanceof Deliver deliver) {
             deliveries++;
             answers.add(answer(deliver));
-            target.tally().add("messages taken", deliver.count());
+            target.tally().add("messages received", deliver.count());
         } else if (frame instanceof ConsumerClosed) {
             ended = true;
         }

@@ -44,7 +44,7 @@ final class NeverAcking implements Attack {
 
     private void count(Frame frame) {
         if (frame instanceof Deliver deliver) {
-            target.tally().add("messages taken", deliver.count());
+            target.tally().add("messages received", deliver.count());
         }
     }
 

@@ -1,14 +1,14 @@
 package io.sluice.benchmark.isolation.attack;
 
-import io.sluice.benchmark.drivers.KafkaFrames;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.protocol.ApiMessage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.sluice.benchmark.drivers.KafkaFrames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.RequestHeader;
 
 /** Writes Kafka's requests for a {@link RawLink}, which does not parse the responses. */
 final class RawKafka {

@@ -161,7 +161,7 @@ public final class RawLink implements AutoCloseable {
         while (!skim()) {
             LockSupport.parkNanos(WAIT_NS);
             if (System.nanoTime() > deadlineNs) {
-                throw new SocketTimeoutException("no answer");
+                throw new SocketTimeoutException("no response");
             }
         }
     }

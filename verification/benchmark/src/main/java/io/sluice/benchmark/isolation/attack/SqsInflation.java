@@ -1,8 +1,8 @@
 package io.sluice.benchmark.isolation.attack;
 
-import io.sluice.benchmark.drivers.SqsCredentials;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sluice.benchmark.drivers.SqsCredentials;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class SqsInflation implements Inflation.Client {
             String answer = UTF_8.decode(target.scratch().flip()).toString();
             Matcher url = QUEUE_URL.matcher(answer);
             if (!url.find()) {
-                throw new IOException("GetQueueUrl was answered with " + answer);
+                throw new IOException("the response to GetQueueUrl was " + answer);
             }
             return url.group(1);
         }

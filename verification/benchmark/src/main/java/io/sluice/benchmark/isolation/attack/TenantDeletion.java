@@ -34,7 +34,7 @@ final class TenantDeletion implements Attack {
         JsonObject group =
                 new JsonObject().put("name", Order.GROUP).put("form", "work").put("queues", queues);
         JsonObject tenant = new JsonObject().put("plan", "unlimited").put("groups", new JsonArray().add(group));
-        count("tenants made", operator.call("PUT", path(), tenant.encode()));
+        count("tenants created", operator.call("PUT", path(), tenant.encode()));
     }
 
     private String path() {
