@@ -32,7 +32,7 @@ public final class ClientTransport implements Transport {
         if (System.getProperty("os.name", "").equals("Linux")) {
             LOG.warn(
                     "epoll is not available ({}), so the node uses Java's NIO and notices dead peers later. If the"
-                            + " temporary folder is mounted noexec, name another one in SLUICE_JAVA_OPTS with"
+                            + " temporary directory is mounted noexec, name another one in SLUICE_JAVA_OPTS with"
                             + " -Dio.netty.native.workdir=DIR",
                     Transport.EPOLL == null
                             ? "its classes are missing"

@@ -255,7 +255,7 @@ public final class Gateway {
      * @param waitMs most time for clients to go by themselves. {@link #STORE_MS} may follow
      */
     public Future<Void> drain(long waitMs) {
-        Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node shuts down", parts.endpoints.all());
+        Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node is shutting down", parts.endpoints.all());
         return onAllVerticles(verticle -> verticle.drain(reason, waitMs + STORE_MS + CLOSE_MS))
                 .compose(all -> untilNone(GatewayVerticle::connectionCount, waitMs))
                 .compose(nothing -> untilNone(GatewayVerticle::storingCount, STORE_MS))

@@ -119,7 +119,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         } else if (frame instanceof Close) {
             connection.logOut();
         } else if (!read(frame) && !manage(frame) && !serveDeferred(frame)) {
-            connection.broken(frame.type() + " is not for this side or not for this moment");
+            connection.broken(frame.type() + " is not a frame that a client may send at this point");
         }
     }
 

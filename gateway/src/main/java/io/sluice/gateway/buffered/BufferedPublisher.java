@@ -202,7 +202,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
             }
         } else if (numbered) {
             // It may be stored already, and its number stays free if it is not.
-            String full = owner.maxHeldBytes() + " bytes of this connection's publishes wait already: publish seq "
+            String full = owner.maxHeldBytes() + " bytes of this connection's publishes are already waiting: publish seq "
                     + publish.sequence() + " and all after it again";
             reject(one, new Refusal(ErrorCode.UNAVAILABLE, full, owner.refuse()));
         } else {
@@ -211,7 +211,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
     }
 
     private String overRate(Held one) {
-        String wider = connection.publishRules() == null ? "the tenant" : "the tenant, group or key";
+        String wider = connection.publishRules() == null ? "the tenant" : "the tenant, queue group or API key";
         return (hasRate(queueOf(one)) ? "queue " + queueOf(one) : wider) + " is over its publish rate";
     }
 
@@ -281,7 +281,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
             return;
         }
         for (Held late : held.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
-            String over = overRate(late) + ", or the node has much to do";
+            String over = overRate(late) + ", or the node is busy";
             reject(release(late), new Refusal(ErrorCode.THROTTLED, over, owner.refuse()));
         }
         closeWhenSent();
@@ -391,7 +391,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
     /** Another one takes its place. The client learns the outcome of everything that is held here first. */
     void reopened() {
         rejectHeld(
-                Refusal.of(ErrorCode.UNAVAILABLE, "not sent before the producer was opened again: publish it again"));
+                Refusal.of(ErrorCode.UNAVAILABLE, "the producer was reopened before the message was sent: publish it again"));
         close(false);
     }
 

@@ -85,7 +85,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         if (!known || credential == null) {
             JsonHttpResponse refusal = known
                     ? JsonHttpResponse.refusal(
-                            ErrorCode.UNAUTHENTICATED, "send the tenant's name and key as user and password", 0)
+                            ErrorCode.UNAUTHENTICATED, "send the tenant's name and API key as user and password", 0)
                     : JsonHttpResponse.refusal(ErrorCode.NOT_FOUND, "use POST " + PATH + "OP with one of " + OPS, 0);
             refusal.send(request.response().putHeader("Connection", "close"));
             return null;

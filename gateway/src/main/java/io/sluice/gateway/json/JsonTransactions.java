@@ -47,7 +47,7 @@ final class JsonTransactions {
         fields.check(QueueAddress.problem(queue));
         fields.check(MessageWriter.problem(message));
         if (fields.flag("mandatory", false)) {
-            fields.fail("mandatory holds for the whole transaction: put the field beside publish");
+            fields.fail("mandatory applies to the whole transaction: put the field beside publish");
         }
         if (fields.problem() == null) {
             ByteBuffer bytes = MessageWriter.toBuffer(message);

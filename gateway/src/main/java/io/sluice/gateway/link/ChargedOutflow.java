@@ -122,7 +122,7 @@ public final class ChargedOutflow implements Outflow {
             flush.run();
         }
         if (leavesTooMuchUnread()) {
-            LOG.info("a client does not read its answers: {} bytes wait", waitingResponseBytes);
+            LOG.info("a client does not read its responses: {} bytes are waiting", waitingResponseBytes);
             aborted = true;
             abort.run();
         }

@@ -89,7 +89,7 @@ public final class MemoryWaiters {
         try {
             return waiter.tryAgain();
         } catch (RuntimeException e) {
-            LOG.error("a connection that waited for memory could not go on", e);
+            LOG.error("a connection that waited for memory could not be resumed", e);
             return true;
         }
     }

@@ -213,7 +213,7 @@ final class Connection implements ClientConnection, ClientList.Listed {
         loop.node().meters().stalledConnections.add(1);
         fail(Refusal.of(
                 ErrorCode.THROTTLED,
-                "the node is short of memory, and this tenant's clients hold a large part of it; send less at once"));
+                "the node is short of memory, and this tenant's clients use a large part of it: send less at once"));
     }
 
     /**

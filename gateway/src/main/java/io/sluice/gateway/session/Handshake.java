@@ -84,8 +84,8 @@ final class Handshake {
             loop.node().meters().loginOverLimit(principal.tenant());
             throw Refusal.of(
                     ErrorCode.QUOTA_EXCEEDED,
-                    "the node has no room for another session of this tenant, which may have as many as are"
-                            + " still free for others"
+                    "this tenant has used its share of the node's connections, which is as many as remain"
++ " free for other tenants"
                             + " (gateway.maxConnections is " + loop.settings().maxConnections()
                             + "): close unused connections, or try another node");
         }
@@ -169,7 +169,8 @@ final class Handshake {
             return new Verdict.Refused(
                     ErrorCode.FORBIDDEN,
                     "",
-                    "it has another key, subject or permissions than this connection: connect again with it",
+                    "the new credential has another API key, subject or permissions than this connection:"
++ " open a new connection with it",
                     0);
         }
         long moreBytes = granted.heapBytes() - current.granted().heapBytes();

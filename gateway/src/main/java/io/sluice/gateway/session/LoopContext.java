@@ -219,7 +219,7 @@ public final class LoopContext implements SessionLoop {
         try {
             connection.check(nowNs);
         } catch (RuntimeException e) {
-            LOG.error("a connection could not be looked after", e);
+            LOG.error("the periodic check of a connection failed", e);
         }
     }
 

@@ -121,8 +121,8 @@ final class SessionConsumers implements ConsumerOwner {
 
     private Future<SubscribeResult> takeOver(String address, int prefetchCount, int prefetchBytes, Resumption from) {
         if (earlierOrigin == null || prefetchCount < 1) {
-            String message = "nothing to resume: CONNECT showed no resume token, or RESUME_CONSUMER names no queue;"
-                    + " subscribe anew";
+            String message = "nothing to resume: CONNECT had no resume token, or RESUME_CONSUMER names no queue;"
+                    + " subscribe again";
             throw Refusal.of(ErrorCode.NOT_FOUND, message);
         }
         QueueRef queue = lookup.resolveAndNotify(address);
@@ -161,7 +161,7 @@ final class SessionConsumers implements ConsumerOwner {
     private void admitResumed(Resumption from, long bytes, long plainBytes) {
         if (from.lastTag() > ClientTags.MAX_TAG / 2) {
             throw Refusal.of(
-                    ErrorCode.NOT_FOUND, "no consumer was sent the tag " + from.lastTag() + "; subscribe anew");
+                    ErrorCode.NOT_FOUND, "no consumer was sent the tag " + from.lastTag() + "; subscribe again");
         }
         if (scope.heap.clients.bytes() + bytes
                 > plainBytes * scope.loop.settings().maxConsumersPerConnection()) {
@@ -174,7 +174,7 @@ final class SessionConsumers implements ConsumerOwner {
     private void admitConsumer(Prefetch prefetch) {
         int max = scope.loop.settings().maxConsumersPerConnection();
         if (consumers.size() >= max) {
-            String message = "this connection has its " + max + " consumers (gateway.maxConsumersPerConnection)";
+            String message = "this connection has reached its limit of " + max + " consumers (gateway.maxConsumersPerConnection): close one, or open another connection";
             throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, message);
         }
         if (scope.flow.gate.checkPrefetch(prefetch.count()) instanceof Verdict.Refused refused) {

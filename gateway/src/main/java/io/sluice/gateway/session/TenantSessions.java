@@ -108,7 +108,7 @@ final class TenantSessions {
             dismissAll(
                     tenant.of(key),
                     ErrorCode.UNAUTHENTICATED,
-                    "key " + key + " was revoked, or has other permissions now");
+                    "API key " + key + " was revoked, or its permissions have changed");
         } else if (change instanceof TenantChange.SecretEnded ended) {
             endSecret(tenant.of(ended.keyName()), ended);
         } else {
@@ -126,7 +126,7 @@ final class TenantSessions {
      * secret.
      */
     private static void endSecret(List<Connection> connections, TenantChange.SecretEnded ended) {
-        String message = "the secret of key " + ended.keyName() + " is not valid any more: use the new one";
+        String message = "the secret of API key " + ended.keyName() + " is not valid any more: use the new one";
         for (Connection connection : connections) {
             if (connection.usesSecret(ended.secretId())) {
                 connection.dismissResumable(new Dismissal(ErrorCode.UNAUTHENTICATED, message, List.of()));

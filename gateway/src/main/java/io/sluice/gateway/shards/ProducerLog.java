@@ -108,7 +108,7 @@ public final class ProducerLog {
         return due == 1
                 ? Refusal.of(
                         ErrorCode.UNKNOWN_PRODUCER,
-                        "producer " + producer + " is new, or was forgotten: start at sequence 1, got " + sequence)
+                        "producer " + producer + " is new, or the shard has removed its history: start at sequence 1, got " + sequence)
                 : Refusal.of(ErrorCode.OUT_OF_SEQUENCE, "expected sequence " + due + ", got " + sequence);
     }
 

@@ -277,7 +277,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         }
         if (repeats++ == MAX_REPEATS) {
             tellRefused(Refusal.of(
-                    ErrorCode.UNAVAILABLE, "the shard of queue group " + group.route().group + " does not answer"));
+                    ErrorCode.UNAVAILABLE, "the shard of queue group " + group.route().group + " does not respond; try again"));
         }
         if (repeats == 1) {
             // The pause was as long as the client's wait.

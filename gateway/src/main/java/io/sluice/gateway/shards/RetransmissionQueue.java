@@ -40,7 +40,7 @@ public final class RetransmissionQueue {
         try {
             return timer.sweep();
         } catch (RuntimeException e) {
-            LOG.error("a command without an answer could not be retransmitted", e);
+            LOG.error("a command without a response could not be retransmitted", e);
             return true;
         }
     }

@@ -96,7 +96,7 @@ public final class Senders {
             sender.accept(event);
         } catch (RuntimeException e) {
             LOG.error(
-                    "an event of type {} could not be worked off",
+                    "an event of type {} could not be processed",
                     event.getClass().getSimpleName(),
                     e);
         }

@@ -21,7 +21,7 @@ public final class ShardCall {
     private final ShardCommand command;
     private final RetriedCommand request;
     private final Consumer<ShardEvent> response;
-    private String whyUnavailable = "the shard of the queue group does not answer";
+    private String whyUnavailable = "the shard of the queue group does not respond";
 
     /**
      * Sends the command.

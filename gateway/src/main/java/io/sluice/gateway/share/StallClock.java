@@ -36,8 +36,8 @@ final class StallClock {
 
     String reason() {
         return problem == null
-                ? "the link gets no turn at the tenant's rates or memory: reduce the tenant's other traffic, or raise"
-                        + " its limits"
+                ? "the link is throttled by the tenant's rate limits or memory: reduce the tenant's other traffic,"
++ " or raise its limits"
                 : problem;
     }
 }

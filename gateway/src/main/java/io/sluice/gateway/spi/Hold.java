@@ -30,7 +30,7 @@ public record Hold(String limit, String scope) {
     public String describe() {
         return switch (limit) {
             case Held.MEMORY -> "the node's memory";
-            case Held.FAIRNESS -> "their turn among the node's clients";
+            case Held.FAIRNESS -> "fair queuing among the node's clients";
             default -> "the limit " + limit + " of the " + scope.replace(':', ' ');
         };
     }
@@ -42,7 +42,7 @@ public record Hold(String limit, String scope) {
             String remedy = isRate() ? "raise that limit" : "publish less at once";
             services.reportTimeout(
                     who.tenant(),
-                    traits.protocol() + " client of key " + who.keyName(),
+                    traits.protocol() + " client of API key " + who.keyName(),
                     what + " while publishes waited for " + describe() + ": " + remedy
                             + ", or let the client wait longer for its confirms");
         }

@@ -69,7 +69,7 @@ final class ConnectionTest {
         FakeLink link = new FakeLink("10.0.0.1");
         link.room = false;
         Client refused = harness.new Client(link).send(TestClient.connect("acme"));
-        assertThat(failure(refused).message()).contains("session of this tenant", "gateway.maxConnections");
+        assertThat(failure(refused).message()).contains("this tenant has used its share", "gateway.maxConnections");
         assertThat(harness.tenants.gate(Harness.ACME).connections()).isZero();
     }
 
@@ -342,7 +342,7 @@ final class ConnectionTest {
         again.send(new ResumeConsumer(8, id + 1, 0, 10, 0, "orders/created"));
         assertThat(again.link.last(Failure.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
         again.send(new ResumeConsumer(8, id, 0, 0, 0, ""));
-        assertThat(again.link.last(Failure.class).message()).contains("subscribe anew");
+        assertThat(again.link.last(Failure.class).message()).contains("subscribe again");
         again.send(new ResumeConsumer(9, id, 0, 10, 0, "orders/created"));
         assertThat(again.link.last(Subscribed.class).requestId()).isEqualTo(9);
     }

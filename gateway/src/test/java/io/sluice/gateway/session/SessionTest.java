@@ -244,7 +244,7 @@ final class SessionTest {
         Client other = harness.client().send(TestClient.connect("acme", "key-of-acme-2", new byte[0]));
         other.send(new OpenProducer(1, false, "orders", "p"));
         assertThat(other.link.last(Failure.class).code()).isEqualTo(ErrorCode.FORBIDDEN);
-        assertThat(other.link.last(Failure.class).message()).contains("belongs to key key-of-acme;");
+        assertThat(other.link.last(Failure.class).message()).contains("belongs to API key key-of-acme;");
         owner.send(TestClient.publish(handle, 1, "created", "a"));
         assertThat(owner.link.all(ProducerClosed.class)).isEmpty();
         harness.tenants.deleteKey("key-of-acme");

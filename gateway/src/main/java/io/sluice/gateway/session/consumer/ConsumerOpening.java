@@ -128,7 +128,7 @@ final class ConsumerOpening {
             commands.resendOpen();
             return true;
         }
-        fail(Refusal.of(ErrorCode.UNAVAILABLE, "the shard of queue group " + queue.group() + " does not answer"));
+        fail(Refusal.of(ErrorCode.UNAVAILABLE, "the shard of queue group " + queue.group() + " does not respond; try again"));
         return false;
     }
 

@@ -51,7 +51,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     /** After so many sweeps of the retransmission timer, one second, a response is overdue. */
     private static final int OVERDUE_SWEEPS = 4;
 
-    private static final String DROPPED_BY_SHARD = "the shard gave this consumer up; subscribe again";
+    private static final String DROPPED_BY_SHARD = "the shard has closed this consumer; subscribe again";
 
     private final SessionScope scope;
     private final HeapCharge heap;

@@ -67,7 +67,7 @@ public final class DeclareSession {
         if (!permits(declare.action(), queue)) {
             throw Refusal.of(
                     ErrorCode.FORBIDDEN,
-                    "key " + scope.principal.keyName() + " needs the permission manage:" + queue + " for this");
+                    "API key " + scope.principal.keyName() + " needs the permission manage:" + queue + " for this");
         } else if (denied != null) {
             throw Refusal.of(ErrorCode.FORBIDDEN, denied);
         } else if (tenant == null || group == null) {

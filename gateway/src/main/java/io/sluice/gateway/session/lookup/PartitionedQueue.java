@@ -154,6 +154,6 @@ public record PartitionedQueue(List<QueueRef> partitions, QueueOptions options) 
         }
         return spec.presence() == 0
                 ? null
-                : has + ", and a presence is in one shard: let the subscription end by expireAfterMs";
+                : has + ", but session state is stored in one shard: let the subscription end by expireAfterMs";
     }
 }

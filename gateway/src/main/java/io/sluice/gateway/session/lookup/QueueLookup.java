@@ -46,7 +46,7 @@ public final class QueueLookup {
             throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(address)));
         }
         if (!scope.principal.permissions().mayConsume(parsed.group(), parsed.queue())) {
-            String message = "key " + scope.principal.keyName() + " may not consume " + address;
+            String message = "API key " + scope.principal.keyName() + " may not consume " + address;
             throw Refusal.of(ErrorCode.FORBIDDEN, message);
         }
         GroupView group = group(parsed.group());

@@ -104,7 +104,7 @@ public final class SubscriptionSearch {
                     if (response.failed()) {
                         result.fail(new Refusal(
                                 ErrorCode.UNAVAILABLE,
-                                "the shard of " + topic.address() + " does not answer; try again",
+                                "the shard of " + topic.address() + " does not respond; try again",
                                 0));
                     } else {
                         result.complete(response.result().subscriptions().stream()

@@ -56,7 +56,7 @@ public final class ReturningConsumers {
     public Refusal refuse(long consumerId, QueueRef queue) {
         expectResubscribe(queue);
         recordRefused(consumerId);
-        return Refusal.of(ErrorCode.NOT_FOUND, "a consumer of several partitions cannot be resumed; subscribe anew");
+        return Refusal.of(ErrorCode.NOT_FOUND, "a consumer of several partitions cannot be resumed; subscribe again");
     }
 
     /**
@@ -95,7 +95,7 @@ public final class ReturningConsumers {
         if (resubscribes && wouldMissMessages(partitioned, spec)) {
             throw Refusal.of(
                     ErrorCode.CONFLICT,
-                    queue.address() + " has got partitions, and a subscription without a name cannot keep its place:"
+                    queue.address() + " has partitions now, and a subscription without a name loses its position:"
                             + " subscribe again, in a stream from the time of your last message,"
                             + " or use a durable subscription");
         }

@@ -42,15 +42,15 @@ public final class GatewayMeters {
     public GatewayMeters(Meters meters) {
         this.meters = meters;
         this.events = meters.events();
-        failedLogins = meters.counter("gateway.logins.failed", "Connections that showed no valid key");
+        failedLogins = meters.counter("gateway.logins.failed", "Connections that presented no valid API key");
         displacedConnections = meters.counter(
                 "gateway.connections.displaced",
                 "Sockets without a session that were closed to make room for new ones");
         refusedConnections = meters.counter(
-                "gateway.connections.refused", "Deprecated: displaced sockets, and logins without room on the node");
-        sentReplies = meters.counter("gateway.replies.sent", "Replies taken from clients");
-        deliveredReplies = meters.counter("gateway.replies.delivered", "Replies written to the clients that asked");
-        badFrames = meters.counter("gateway.frames.bad", "Connections closed for what they sent");
+                "gateway.connections.refused", "Deprecated: displaced sockets, and logins over the node's connection limit");
+        sentReplies = meters.counter("gateway.replies.sent", "Replies received from clients");
+        deliveredReplies = meters.counter("gateway.replies.delivered", "Replies written to the requesting clients");
+        badFrames = meters.counter("gateway.frames.bad", "Connections closed because the client sent invalid data");
         stalledConnections = meters.counter(
                 "gateway.connections.stalled",
                 "Connections closed because the client was silent or did not read, or for lack of memory");
@@ -99,7 +99,7 @@ public final class GatewayMeters {
 
     private void gauge(BufferBudget budget, String part) {
         String name = "gateway.memory.bytes";
-        meters.gauge(name, "Held for clients: sent and not in the log, or not taken", budget::usedBytes, "part", part);
+        meters.gauge(name, "Bytes buffered for clients: input that is not logged yet, and unsent output", budget::usedBytes, "part", part);
     }
 
     /** Returns the counters of the bytes and frames that a protocol reads and writes. */

@@ -369,8 +369,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
             openAgain();
             return;
         }
-        String message = "producer " + name + " belongs to key " + keyName + "; use another producer name, or have "
-                + keyName + " close it for good";
+        String message = "producer " + name + " belongs to API key " + keyName + "; use another producer name, or have "
+                + keyName + " close it permanently";
         failOpening(Refusal.of(ErrorCode.FORBIDDEN, message));
     }
 
@@ -519,7 +519,7 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
      */
     void closeIfReplaced(@Nullable GroupView current) {
         if (current != null && current.groupId() != group.groupId()) {
-            closeAsLost("queue group " + group.name() + " was made anew");
+            closeAsLost("queue group " + group.name() + " was recreated");
         }
         groupReturned |= groupMissing && current != null;
         groupMissing = current == null;

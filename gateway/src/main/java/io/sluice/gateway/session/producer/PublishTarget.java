@@ -200,7 +200,7 @@ final class PublishTarget {
                     && queue.needsKeys
                     && !haveKeys(publish.messages(), position, section.count())) {
                 return Checked.refused(
-                        Refusal.of(ErrorCode.FORBIDDEN, section.queue() + " has form state: give each message a key"));
+                        Refusal.of(ErrorCode.FORBIDDEN, "queue " + section.queue() + " is a state queue, so each message needs a message key"));
             }
             largest = Math.max(largest, checked.largestBytes());
             sections.add(

@@ -94,7 +94,7 @@ public final class SessionProducers {
         String name = request.name();
         GroupView group = lookup.group(request.group());
         if (producers.size() >= max) {
-            String message = "this connection has its " + max + " producers (gateway.maxProducersPerConnection)";
+            String message = "this connection has reached its limit of " + max + " producers (gateway.maxProducersPerConnection): close one, or open another connection";
             throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, message);
         } else if (!name.isEmpty() && !Names.isValid(name)) {
             throw Refusal.of(ErrorCode.FORBIDDEN, String.valueOf(Names.problem("producer name", name)));
@@ -104,7 +104,7 @@ public final class SessionProducers {
                     "there is no queue group " + shortened(request.group())
                             + QueueRef.partitionRemedy(shortened(request.group())));
         } else if (!mayProduce(group.name(), name)) {
-            String message = "key " + scope.principal.keyName() + " may not publish in queue group " + group.name();
+            String message = "API key " + scope.principal.keyName() + " may not publish in queue group " + group.name();
             throw Refusal.of(ErrorCode.FORBIDDEN, message);
         }
         // The first producer, and any of an internal connection, may use the overdraft. So every admitted client can

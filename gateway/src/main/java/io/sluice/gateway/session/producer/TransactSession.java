@@ -67,7 +67,7 @@ public final class TransactSession {
             case FORCE_ABORT -> false;
         };
         if (!permitted) {
-            throw Refusal.of(ErrorCode.FORBIDDEN, "the key needs the permission publish:" + home.name() + "/TOPIC");
+            throw Refusal.of(ErrorCode.FORBIDDEN, "the API key needs the permission publish:" + home.name() + "/TOPIC");
         } else if (!scope.clusterAllows(step.kind().feature())) {
             throw Refusal.of(ErrorCode.FORBIDDEN, "not all nodes allow transactions yet: " + FormatVersion.REMEDY);
         } else if (ShardNumbers.isMemoryShard(home.shard())

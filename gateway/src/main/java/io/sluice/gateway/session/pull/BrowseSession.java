@@ -88,7 +88,7 @@ public final class BrowseSession {
             throw Refusal.of(
                     ErrorCode.FORBIDDEN, problem == null ? "browsing has no XPATH: select by headers" : problem);
         } else if (!pages.isReady() || scope.flow.deliverThrottle.paused()) {
-            String reason = "another BROWSE is open, or this tenant's deliveries are held back; ask again";
+            String reason = "another BROWSE is open, or this tenant's deliveries are throttled; try again";
             throw new Refusal(ErrorCode.THROTTLED, reason, PageReads.RETRY_MS);
         }
         scope.takeOperations(1);

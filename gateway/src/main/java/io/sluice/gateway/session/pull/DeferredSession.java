@@ -76,7 +76,7 @@ public final class DeferredSession {
             throw Refusal.of(ErrorCode.BAD_FRAME, "the cursor is not from a page: omit it for the first page");
         } else if (scope.flow.deliverThrottle.paused()) {
             throw new Refusal(
-                    ErrorCode.THROTTLED, "this tenant's deliveries are held back; ask again", PageReads.RETRY_MS);
+                    ErrorCode.THROTTLED, "this tenant's deliveries are throttled; try again", PageReads.RETRY_MS);
         }
         DeferredPage.Query query = DeferredPage.Query.of(
                 scope.principal.tenantId(),
@@ -97,7 +97,7 @@ public final class DeferredSession {
         requireFormat();
         GroupView home = lookup.homeGroup(group);
         if (!scope.principal.permissions().mayTransactIn(group)) {
-            String denied = "key " + scope.principal.keyName() + " may publish to no queue of that queue group";
+            String denied = "API key " + scope.principal.keyName() + " may publish to no queue of that queue group";
             throw Refusal.of(ErrorCode.FORBIDDEN, denied);
         } else if (home == null) {
             throw Refusal.of(
@@ -157,7 +157,7 @@ public final class DeferredSession {
 
     private Future<DeferredPage> read(int shard, DeferredPage.Query query, String missing) {
         if (!pages.isReady()) {
-            String reason = "another list or check of this connection is open, or its memory is used up; ask again";
+            String reason = "another list or check of this connection is open, or its memory is used up; try again";
             throw new Refusal(ErrorCode.THROTTLED, reason, PageReads.RETRY_MS);
         }
         scope.takeOperations(1);
@@ -189,7 +189,7 @@ public final class DeferredSession {
         if (parsed == null) {
             throw Refusal.of(ErrorCode.NOT_FOUND, String.valueOf(QueueAddress.problem(address)));
         } else if (!permitted.test(parsed.group(), parsed.queue())) {
-            String denied = "key " + scope.principal.keyName() + " may not " + action + " " + address;
+            String denied = "API key " + scope.principal.keyName() + " may not " + action + " " + address;
             throw Refusal.of(ErrorCode.FORBIDDEN, denied);
         }
         GroupView home = lookup.homeGroup(Partitions.home(parsed.group()));

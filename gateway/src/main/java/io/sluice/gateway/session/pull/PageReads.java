@@ -62,7 +62,7 @@ final class PageReads {
     private @Nullable Refusal charge(List<ByteBuffer> read) {
         long bytes = read.stream().mapToLong(ByteBuffer::remaining).sum();
         if (bytes > PAGE_BYTES && scope.peer.memory().unsent().mustWaitFor(bytes)) {
-            String reason = "the node is short of memory, and this tenant's clients hold much of it; ask again";
+            String reason = "the node is short of memory, and this tenant's clients use much of it; try again";
             return new Refusal(ErrorCode.THROTTLED, reason, RETRY_MS);
         }
         if (bytes > 0 && scope.flow.gate.takeDeliver(read.size(), bytes) instanceof Verdict.Paced throttled) {
@@ -74,6 +74,6 @@ final class PageReads {
     private static Refusal explain(Throwable failure, String missing) {
         return failure instanceof ReplyException refused && refused.failureCode() == ErrorCode.NOT_FOUND.wire()
                 ? Refusal.of(ErrorCode.NOT_FOUND, missing)
-                : Refusal.of(ErrorCode.UNAVAILABLE, "the queue's shard does not answer; ask again");
+                : Refusal.of(ErrorCode.UNAVAILABLE, "the queue's shard does not respond; try again");
     }
 }

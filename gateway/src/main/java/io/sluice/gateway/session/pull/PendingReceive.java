@@ -47,7 +47,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
     private static final int MAX_BYTES = 1 << 20;
 
     private static final String NO_MEMORY =
-            "the node has no memory for an answer of this size now: ask again, or for fewer messages";
+            "the node has no memory for a response of this size now: try again, or request fewer messages";
     final Promise<Pulled> result = Promise.promise();
 
     private final SessionScope scope;
@@ -117,7 +117,7 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         if (single == null && merged == null) {
             refused(Refusal.of(
                     ErrorCode.THROTTLED,
-                    PullReceives.MAX_OF_TENANT + " pull receives of this tenant wait here already; answer them first"));
+                    PullReceives.MAX_OF_TENANT + " pull receives of this tenant are already waiting: open fewer at once"));
         } else if (scope.flow.deliverThrottle.paused()) {
             scope.flow.deliverThrottle.await(startRequest);
         } else {

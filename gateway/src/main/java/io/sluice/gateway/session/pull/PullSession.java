@@ -167,7 +167,7 @@ public final class PullSession {
             scope.require(Features.HOLDS, "SETTLE_RECEIPTS");
         }
         if (!scope.loop.receipts().reserve(scope.principal.tenantId(), sealed.size())) {
-            String message = "too many settlements of this tenant are under way; wait for their answers";
+            String message = "too many settlements of this tenant are in progress; wait for their responses";
             throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
         if (action != SettleReceipts.Action.KEEP && scope.workerLeases != null) {
@@ -266,7 +266,7 @@ public final class PullSession {
         private void respond() {
             scope.loop.receipts().release(scope.principal.tenantId(), states.length);
             if (failed) {
-                result.fail(Refusal.of(ErrorCode.UNAVAILABLE, "a shard does not answer; settle again"));
+                result.fail(Refusal.of(ErrorCode.UNAVAILABLE, "a shard does not respond; settle again"));
             } else {
                 result.complete(List.of(states));
             }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplySession {
     private static final String NO_MEMORY =
-            "the asking client does not read its replies, and its tenant has no memory for more:"
+            "the requesting client does not read its replies, and its tenant has no memory for more:"
                     + " let it read, or reply through a queue";
-    private static final String NO_RESPONSE = "the asking client's node did not answer, so the reply may be lost";
+    private static final String NO_RESPONSE = "the requesting client's node did not respond, so the reply may be lost";
 
     private final SessionScope scope;
     private final ReplyAddresses addresses;
@@ -96,7 +96,7 @@ public final class ReplySession {
                 ? null
                 : Refusal.of(
                         ErrorCode.THROTTLED,
-                        "too many replies are on their way to the asking client's node; send fewer at once");
+                        "too many replies are on their way to the requesting client's node; send fewer at once");
     }
 
     /** Validates a reply, and charges it to the tenant's publish rate. Returns the refusal, or null. */

@@ -50,7 +50,7 @@ public final class OpenRequests {
      */
     public <T> Future<T> open(long bytes, Consumer<Promise<T>> request) {
         if (count >= MAX_COUNT) {
-            String message = MAX_COUNT + " requests of this connection are open; wait for their answers";
+            String message = MAX_COUNT + " requests of this connection are open; wait for their responses";
             throw new Refusal(ErrorCode.THROTTLED, message, RETRY_MS);
         }
         count++;

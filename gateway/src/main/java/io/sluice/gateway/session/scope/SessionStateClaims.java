@@ -103,7 +103,7 @@ public final class SessionStateClaims {
     }
 
     private static String noStateMessage(String group) {
-        return "this connection has no presence in queue group " + group + ": claim one first";
+        return "this connection has no session state in queue group " + group + ": claim one first";
     }
 
     /**
@@ -135,7 +135,7 @@ public final class SessionStateClaims {
         if (!permissions.mayPublishIn(name) && !permissions.mayConsumeIn(name) && !permissions.mayManage(name, "*")) {
             return Refusal.of(
                     ErrorCode.FORBIDDEN,
-                    "key " + scope.principal.keyName() + " has no permission in queue group " + name);
+                    "API key " + scope.principal.keyName() + " has no permission in queue group " + name);
         }
         if (claim.mode().since() > scope.loop.directory().version()) {
             return Refusal.of(
@@ -144,7 +144,7 @@ public final class SessionStateClaims {
         if (find(name) != null) {
             return Refusal.of(
                     ErrorCode.ALREADY_EXISTS,
-                    "this connection has a presence in queue group " + name + ": leave it first");
+                    "this connection already has session state in queue group " + name + ": leave it first");
         }
         if (claim.clientId().getBytes(StandardCharsets.UTF_8).length > Claim.MAX_CLIENT_ID_BYTES) {
             return Refusal.of(ErrorCode.TOO_LARGE, "a client id has at most " + Claim.MAX_CLIENT_ID_BYTES + " bytes");
@@ -157,7 +157,7 @@ public final class SessionStateClaims {
         int bytes = will.message().remaining();
         if (!scope.principal.permissions().mayPublish(group.name(), will.queue())) {
             return Refusal.of(
-                    ErrorCode.FORBIDDEN, "key " + scope.principal.keyName() + " may not publish a will to " + address);
+                    ErrorCode.FORBIDDEN, "API key " + scope.principal.keyName() + " may not publish a will to " + address);
         }
         if (!group.queues().containsKey(will.queue())) {
             return Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + address + " for the will");
@@ -181,7 +181,7 @@ public final class SessionStateClaims {
      */
     private Future<SessionState> open(OpenRequest claim, GroupView group) {
         if (all.size() >= MAX_GROUPS) {
-            String message = "a connection has presences in at most " + MAX_GROUPS + " queue groups";
+            String message = "a connection can have session state in at most " + MAX_GROUPS + " queue groups";
             return Future.failedFuture(Refusal.of(ErrorCode.QUOTA_EXCEEDED, message));
         }
         // The first claim may use the overdraft, since MQTT and JMS clients need it to finish their login.
@@ -222,7 +222,7 @@ public final class SessionStateClaims {
                     ? Future.succeededFuture()
                     : Future.failedFuture(Refusal.of(ErrorCode.NOT_FOUND, noStateMessage(group)));
         } else if (bytes > PresenceState.MAX_BYTES) {
-            throw Refusal.of(ErrorCode.TOO_LARGE, "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes");
+            throw Refusal.of(ErrorCode.TOO_LARGE, "a session state can store at most " + PresenceState.MAX_BYTES + " bytes");
         }
         Future<Void> response = claimedState.requests.open(bytes, done -> {
             Runnable send = () -> claimedState.link.change(change, done);

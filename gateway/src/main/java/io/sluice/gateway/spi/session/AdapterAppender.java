@@ -51,7 +51,7 @@ public final class AdapterAppender {
 
         /** The batch is stored, but its offset is not known. */
         default void storedWithoutOffset() {
-            refused(Refusal.of(ErrorCode.INTERNAL, "its offset is no longer recorded"));
+            refused(Refusal.of(ErrorCode.INTERNAL, "the batch is stored, but its offset is no longer recorded"));
         }
 
         /**

@@ -67,7 +67,7 @@ public final class AdapterTransaction {
         // Without memory the socket would not be read, and the commit that frees it could never arrive.
         if (session.uncommittedBytes > BatchSender.MAX_BUFFERED_BYTES
                 && !session.peer.inflow().hasRoomFor(bufferedBytes + bytes)) {
-            throw refusal("the tenant's clients hold too much of the node's memory");
+            throw refusal("the tenant's clients use too much of the node's memory");
         }
         charge(bytes);
     }
