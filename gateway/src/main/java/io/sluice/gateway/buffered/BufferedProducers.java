@@ -22,16 +22,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link BufferedPublisher} for each producer of one client, and bounds the publishes that they hold together.
+ * Keeps a {@link BufferedPublisher} for each producer of one client, and limits the total size of their buffered
+ * publishes.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class BufferedProducers implements BufferedPublishers {
-    /** A few kilobytes are read between two rests. */
+    /** The pause in reading after a refusal, and before a retry. A few kilobytes are read between two pauses. */
     private static final int REST_MS = 100;
-    /** How late a publish may be rejected that waited too long, as a part of its time. */
+    /** How often timeouts are checked within one time limit. A rejection may be late by that fraction of the limit. */
     private static final int LATE_SHARE = 4;
-    /** Of publishes whose clients are gone. None of them was confirmed. */
+    /** The limit for the buffered publishes of clients that have disconnected. None of these was confirmed. */
     private static final int MAX_ORPHANED_BYTES = 4 << 20;
 
     private final ClientConnection connection;
@@ -87,7 +88,7 @@ public final class BufferedProducers implements BufferedPublishers {
         timers.after(REST_MS, task);
     }
 
-    /** Runs a task when the session has said all that it has to say now. */
+    /** Runs a task after the session has reported all events of the current turn. */
     void atEndOfTurn(Runnable task) {
         turn.atEnd(task);
     }
@@ -97,7 +98,11 @@ public final class BufferedProducers implements BufferedPublishers {
         publish(producer, publish, null);
     }
 
-    /** @param share of the client if the publish may go in a batch, else null */
+    /**
+     * Publishes through a producer, and opens it if needed.
+     *
+     * @param share the client's share if the publish may be batched with others; otherwise null
+     */
     void publish(ProducerName addressed, BufferedPublish publish, @Nullable ClientShare share) {
         ProducerName producer = addressed.isNamed() ? addressed : choose(addressed, publish);
         BufferedPublisher known = publishers.get(producer);
@@ -135,7 +140,10 @@ public final class BufferedProducers implements BufferedPublishers {
         return publisher != null && publisher.isStalled();
     }
 
-    /** Returns those that were open. They still publish what they hold. */
+    /**
+     * Closes the publishers of single partitions, and returns those that were open. They still send their buffered
+     * publishes.
+     */
     private List<BufferedPublisher> closePartitions(PartitionChoice choice) {
         List<BufferedPublisher> all = choice.partitions().stream()
                 .map(publishers::get)
@@ -151,7 +159,7 @@ public final class BufferedProducers implements BufferedPublishers {
         return new ClientShare(this, peer.inflow(), client);
     }
 
-    /** Takes over what a client left waiting, or drops it. */
+    /** Takes over the charge for a disconnected client's buffered publishes, or drops them if too many are orphaned. */
     void clientClosed(ClientShare share, long bytes) {
         boolean tooMuch = bytes > 0 && orphanedBytes >= MAX_ORPHANED_BYTES;
         holdForClosedClient(bytes);
@@ -169,7 +177,7 @@ public final class BufferedProducers implements BufferedPublishers {
         return publishers.values().stream().allMatch(BufferedPublisher::isIdle);
     }
 
-    /** Rejects all that has no outcome. */
+    /** Rejects all publishes that have no outcome. */
     void connectionEnded(Refusal why) {
         List<BufferedPublisher> all = List.copyOf(publishers.values());
         publishers.clear();
@@ -196,7 +204,12 @@ public final class BufferedProducers implements BufferedPublishers {
         turn.atEnd(() -> open(publisher, null, false));
     }
 
-    /** @param id of the request to open it @param asked whether there was one, rather than a publish */
+    /**
+     * Opens the publisher's producer.
+     *
+     * @param id the id of the client's request to open it
+     * @param asked whether the client sent such a request. Otherwise its first publish opens the producer
+     */
     private void open(BufferedPublisher publisher, @Nullable Object id, boolean asked) {
         ProducerName name = publisher.name;
         ClientProducer.OpenRequest wish =
@@ -236,7 +249,7 @@ public final class BufferedProducers implements BufferedPublishers {
         return null;
     }
 
-    /** Makes room for a held publish; false if the client has no more. */
+    /** Charges a publish that must be buffered. Returns false if the client's buffer is full. */
     boolean hold(BufferedPublish publish) {
         int bytes = publish.bufferedBytes();
         if (bufferedBytes + bytes > bounds.bytes() && bufferedBytes > 0) {
@@ -279,22 +292,22 @@ public final class BufferedProducers implements BufferedPublishers {
     }
 
     /**
-     * A publish is refused: returns when to try again. The client is read more slowly then, since refusing costs as
-     * much as taking.
+     * Records a refused publish, and returns the time after which the client should retry. The client's socket is then
+     * read more slowly, because refusing a publish costs as much as accepting it.
      */
     int refuse() {
         inflow.rest(REST_MS);
         return room.retryAfterMs();
     }
 
-    /** The node has closed it. */
+    /** Removes a publisher whose producer the node has closed. */
     void closed(BufferedPublisher gone, Refusal why) {
         if (publishers.remove(gone.name, gone) && gone.name.isNamed()) {
             responses.closed(gone.name, why);
         }
     }
 
-    /** The client closed it and has all outcomes. */
+    /** Removes a publisher that the client has closed, and whose publishes all have their outcomes. */
     void done(BufferedPublisher gone) {
         publishers.remove(gone.name, gone);
     }

@@ -21,19 +21,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One producer of {@link BufferedPublishers}: keeps to its publish credit and holds what may not go yet, in order.
+ * One producer of {@link BufferedPublishers}. It sends publishes as far as its credit allows, and buffers the others in
+ * order.
  *
- * <p>A client that names its producer numbers its publishes itself. Whether a number is due, was used before or leaves
- * a gap is for the session to say: a publish out of line only waits here until nothing is under way.
+ * <p>A client that names its producer numbers its publishes itself. The session decides whether a sequence number is
+ * the expected one, a duplicate or a gap. A publish with an unexpected number only waits here until no other is in
+ * flight.
  *
- * <p>A client without a producer name cannot open its producer again. So if the shard may have closed that producer,
- * new publishes wait until all earlier ones have their outcomes, and then go through a new producer. A publish that was
+ * <p>A client without a producer name cannot reopen its producer. So if the shard may have closed that producer, new
+ * publishes wait until all earlier ones have their outcomes, and then go through a new producer. A publish that was
  * sent is never sent through another producer, since the shard could not recognize a duplicate.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class BufferedPublisher implements ClientProducer.Listener {
-    /** What the session may be sent beyond the credit of publishes that rather want to be rejected than to wait. */
+    /** How far publishes may exceed the credit if their client prefers a rejection to a wait. */
     private static final int OVERDRAFT = 16 * 1024;
 
     private static final int BATCH_BYTES = 64 * 1024;
@@ -53,16 +55,21 @@ final class BufferedPublisher implements ClientProducer.Listener {
     private long openingSinceNs;
     private long openedNs;
 
-    /** Their publishes must have outcomes before this one sends more. */
+    /** The publishers whose publishes must have their outcomes before this one sends more. */
     private List<BufferedPublisher> earlier = List.of();
 
-    /** When it was first found busy since its last confirm; {@link #NOT_BUSY} before that. */
+    /**
+     * When {@link #isStalled} first found this publisher busy after its last confirm; {@link #NOT_BUSY} before that.
+     */
     private long busySinceNs = NOT_BUSY;
 
-    /** Null unless it is open. */
+    /** Null unless the producer is open. */
     private @Nullable ClientProducer producer;
 
-    /** The first one that was unused at the opening. A resend may leave out earlier ones, which have their outcome. */
+    /**
+     * The first sequence number that was unused when the producer opened. A client that retransmits may omit earlier
+     * ones whose outcomes it has.
+     */
     private long firstNewSequence;
 
     private boolean closing;
@@ -82,7 +89,11 @@ final class BufferedPublisher implements ClientProducer.Listener {
         this.openingSinceNs = owner.nowNs();
     }
 
-    /** @param share of its client, if it came through a {@link io.sluice.gateway.spi.BatchSender} */
+    /**
+     * A publish without an outcome.
+     *
+     * @param share its client's share, if it came through a {@link io.sluice.gateway.spi.BatchSender}
+     */
     private record Held(
             BufferedPublish publish, long sinceNs, @Nullable ClientShare share) {}
 
@@ -94,7 +105,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         answersOf(one).rejected(one.publish, refusal);
     }
 
-    /** Empty for a publish that must keep its place among all others. */
+    /** Returns the queue of a publish, or an empty text if the publish must stay in order with all others. */
     private String queueOf(Held one) {
         List<Publish.Section> sections = one.publish.sections();
         ByteBuffer message = one.publish.message();
@@ -124,7 +135,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
         return held.isEmpty() && unconfirmed.isEmpty();
     }
 
-    /** Whether its publishes have waited for a while without a confirm. The time counts from the first question. */
+    /**
+     * Returns whether the publishes have waited for a second without a confirm. The time counts from the first call
+     * that finds them waiting.
+     */
     boolean isStalled() {
         if (isIdle()) {
             busySinceNs = NOT_BUSY;
@@ -134,7 +148,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         return owner.nowNs() - busySinceNs > STALLED_NS;
     }
 
-    /** Sends nothing until these are idle. They must take no further publishes. */
+    /** Makes this publisher send nothing until the others are idle. They must get no further publishes. */
     void follow(List<BufferedPublisher> others) {
         if (!others.isEmpty()) {
             earlier = others;
@@ -151,7 +165,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         }
     }
 
-    /** Holds a publish at least until the end of the turn. */
+    /** Buffers a publish at least until the end of the turn, so that it can be batched with others. */
     void gather(BufferedPublish publish, ClientShare share) {
         held.add(new Held(publish, 0, share));
         share.hold(publish.bufferedBytes());
@@ -166,7 +180,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         return producer != null;
     }
 
-    /** Whether only credit and rates can hold a publish back. */
+    /** Returns whether only credit and rate limits can delay a publish. */
     private boolean isReady() {
         return isOpen() && earlier.isEmpty() && !needsRenewal();
     }
@@ -175,7 +189,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
         return producer != null && !name.isNamed() && producer.mayBeLost();
     }
 
-    /** Whether publishes wait, and a new producer would not take them past one with an unknown outcome. */
+    /**
+     * Returns whether publishes are buffered, and a new producer would not let them overtake one with an unknown
+     * outcome.
+     */
     private boolean canRenew() {
         return !name.isNamed() && unconfirmed.isEmpty() && !held.isEmpty();
     }
@@ -192,7 +209,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         if (isOpen() && held.hasNothingBefore(one) && !pumpScheduled && mayGo(publish) && isWithinRules(one)) {
             send(one);
         } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
-            // The other half is for queues without a rate.
+            // The other half of the buffer is for queues without a rate limit.
             reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
         } else if ((!isReady() || numbered || !publish.reject()) && owner.hold(publish)) {
             held.add(new Held(publish, owner.nowNs(), null));
@@ -201,7 +218,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
                 pumpLater();
             }
         } else if (numbered) {
-            // It may be stored already, and its number stays free if it is not.
+            // The message may already be stored. If it is not, its sequence number stays unused.
             String full = owner.maxHeldBytes() + " bytes of this connection's publishes are already waiting: publish seq "
                     + publish.sequence() + " and all after it again";
             reject(one, new Refusal(ErrorCode.UNAVAILABLE, full, owner.refuse()));
@@ -275,7 +292,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
         return first;
     }
 
-    /** Rejects what has waited for credit since then or longer. Opening the producer has a timeout of its own. */
+    /**
+     * Rejects the publishes that have waited for credit since this time or longer. Opening the producer has a timeout
+     * of its own.
+     */
     void rejectHeldSince(long ns) {
         if (!isOpen() || openedNs - ns > 0) {
             return;
@@ -304,7 +324,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
                 null));
     }
 
-    /** The session refuses a batch as a whole. So it has one queue, and no message that is too large. */
+    /**
+     * Returns the first publish and the buffered ones that can join its batch. The session refuses a batch as a whole,
+     * so a batch has one destination, and no message that is too large.
+     */
     private List<BufferedPublish> batch(BufferedPublish first, long sequence, long credit) {
         int maxBytes = connection.maxMessageBytes();
         if (!isPlain(first, maxBytes)) {
@@ -381,14 +404,16 @@ final class BufferedPublisher implements ClientProducer.Listener {
         leaveWhenAnswered();
     }
 
-    /** The client publishes no more here; what it published goes out first. */
+    /** Closes the producer after its buffered publishes have been sent. */
     void close(boolean alsoForget) {
         closing = true;
         forget = alsoForget;
         closeWhenSent();
     }
 
-    /** Another one takes its place. The client learns the outcome of everything that is held here first. */
+    /**
+     * Closes this publisher, because the client has reopened the producer. Its buffered publishes are rejected first.
+     */
     void reopened() {
         rejectHeld(
                 Refusal.of(ErrorCode.UNAVAILABLE, "the producer was reopened before the message was sent: publish it again"));
@@ -412,7 +437,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
         }
     }
 
-    /** Whether to ask again. The clients of a sender may have no way to hear of a refusal, and wait instead. */
+    /**
+     * Returns whether to retry opening the producer. The clients of a {@code BatchSender} may be unable to receive a
+     * refusal, so they wait instead.
+     */
     boolean opensAgainAfter(Refusal refusal) {
         Held first = held.choose(false, any -> true);
         return refusal.code.retryable()
@@ -431,7 +459,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         }
     }
 
-    /** The producer is gone. Messages without an outcome may be stored or not. */
+    /** Rejects all publishes, because the producer has ended. Those in flight may or may not be stored. */
     void end(Refusal why) {
         producer = null;
         stopWaiting();

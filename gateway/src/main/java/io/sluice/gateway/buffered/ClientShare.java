@@ -8,7 +8,10 @@ import io.sluice.gateway.spi.Inflow;
 import io.sluice.gateway.spi.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** One client's part of what {@link BufferedProducers} hold. <em>Confined to:</em> the client's event loop. */
+/**
+ * One client's share of the publishes that {@link BufferedProducers} buffer. It charges them to the client, and reports
+ * when the client must stop publishing. <em>Confined to:</em> the connection's event loop.
+ */
 final class ClientShare implements BatchSender, BufferedPublishers.Callbacks {
     private final BufferedProducers owner;
     private final Inflow inflow;
@@ -34,7 +37,7 @@ final class ClientShare implements BatchSender, BufferedPublishers.Callbacks {
         owner.publish(producer, publish, this);
     }
 
-    /** Less than 0 gives back. */
+    /** Charges buffered bytes to the client. A negative number releases bytes. */
     void hold(int bytes) {
         bufferedBytes += bytes;
         if (client == null) {

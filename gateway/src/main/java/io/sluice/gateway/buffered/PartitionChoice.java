@@ -16,13 +16,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the unnumbered publishes of one client in one group straight to their partitions.
+ * Chooses the partition for each unnumbered publish of one client in one queue group, so that it is sent there
+ * directly.
  *
- * <p>What passes an exchange or is part of a transaction must go to the home group, which forwards it. A direct publish
- * could overtake that, so from then on all go that way. <em>Confined to:</em> the connection's event loop.
+ * <p>A publish to an exchange or in a transaction must go to the home group, which forwards it. A direct publish could
+ * overtake it, so all later publishes go to the home group too. <em>Confined to:</em> the connection's event loop.
  */
 final class PartitionChoice {
-    /** Messages without a key go to one partition until the turn ends, or they are so many. */
+    /** Messages without a message key go to one partition until the turn ends, or until this many have gone there. */
     private static final int TURN_COUNT = 128;
 
     private final BufferedProducers owner;
@@ -37,12 +38,12 @@ final class PartitionChoice {
         this.home = home;
     }
 
-    /** The producers that it may have used. */
+    /** Returns the producers of single partitions that may have been used. */
     List<ProducerName> partitions() {
         return partitions;
     }
 
-    /** Whether it chooses only the home group any more. */
+    /** Returns whether all publishes now go to the home group. */
     boolean forwards() {
         return forwards;
     }
@@ -67,7 +68,7 @@ final class PartitionChoice {
         return partitions.get(own == Partitioner.ANY ? inTurn(partitioner) : own);
     }
 
-    /** Null if only the home group can tell where, or whether, the message is stored. */
+    /** Returns the publish's queue, or null if only the home group can determine where, or whether, it is stored. */
     private static @Nullable String onlyQueue(BufferedPublish publish) {
         Routing routing = publish.target().routing();
         if (routing == null) {
@@ -86,7 +87,10 @@ final class PartitionChoice {
         return section.routing() != null || tenant.partitioner(home.group(), queue) != null;
     }
 
-    /** By chance, since one counter would fall in step with a client that alternates between queues. */
+    /**
+     * Chooses the partition for a message without a message key. The choice is random, because one counter would fall
+     * in step with a client that alternates between queues.
+     */
     private int inTurn(Partitioner partitioner) {
         if (leftInTurn == 0) {
             leftInTurn = TURN_COUNT;

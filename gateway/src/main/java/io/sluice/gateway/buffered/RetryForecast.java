@@ -3,14 +3,14 @@ package io.sluice.gateway.buffered;
 import java.util.function.LongSupplier;
 
 /**
- * When a client's refused publishes will find room: held ones leave one by one, so each refused one is told the
- * time of another.
+ * Estimates when a client's full buffer will have capacity for its refused publishes. Buffered publishes leave one by
+ * one, so each refused publish gets a later retry time than the one before.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class RetryForecast {
     private static final int MIN_MS = 100;
-    /** Without progress there is no forecast. Clients then ask again after this time. */
+    /** The longest retry time. Without progress, the estimate would grow without limit. */
     private static final long MAX_NS = 60_000_000_000L;
 
     private static final double NS_PER_MS = 1e6;
@@ -26,19 +26,19 @@ final class RetryForecast {
         this.promisedNs = leftNs;
     }
 
-    /** The first publish is held. What was before tells nothing of how fast held ones leave. */
+    /** Records that the buffer is no longer empty. The time before does not show how fast publishes leave it. */
     void began() {
         leftNs = nowNs.getAsLong();
     }
 
-    /** A held publish went on. */
+    /** Records that a publish has left the buffer. */
     void left() {
         long now = nowNs.getAsLong();
         intervalNs += (now - leftNs - intervalNs) / 8;
         leftNs = now;
     }
 
-    /** Time until there is room for one more that is refused now. */
+    /** Returns the retry time for one more publish that is refused now. */
     int retryAfterMs() {
         long now = nowNs.getAsLong();
         long step = Math.max(intervalNs, now - leftNs);

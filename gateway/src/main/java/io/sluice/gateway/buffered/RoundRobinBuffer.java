@@ -10,17 +10,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one producer holds, in lines that take turns. Everything enters the main line. At its head, an item for a queue
- * with a rate moves to that queue's line, so that it delays no other queue.
+ * The buffered publishes of one producer, in FIFO <em>lines</em> that are served in rotation. Each item enters the main
+ * line. When an item for a queue with a rate limit reaches the head, it moves to that queue's own line, so that it
+ * delays no other queue.
  *
- * <p><em>Invariants:</em> the items of one queue leave in order, also when its rate is set or removed.
+ * <p><em>Invariants:</em> the items of one queue leave in order, also when its rate limit is set or removed.
  * <em>Confined to:</em> one event loop.
  */
 final class RoundRobinBuffer<T> {
     private static final String MAIN = "";
 
     private final ArrayDeque<T> main = new ArrayDeque<>();
-    /** By queue, in the order of their turns. Only the main line may be empty. */
+    /** The lines by queue, in the order in which they are served. Only the main line may be empty. */
     private final Map<String, ArrayDeque<T>> lines = new LinkedHashMap<>(2);
 
     private final Function<T, String> queueOf;
@@ -29,7 +30,7 @@ final class RoundRobinBuffer<T> {
     private ArrayDeque<T> chosen = main;
     private boolean sorts;
 
-    /** @param queueOf empty for an item that stays in the main line */
+    /** @param queueOf returns an item's queue, or an empty text for an item that stays in the main line */
     RoundRobinBuffer(Function<T, String> queueOf, Predicate<String> hasRate) {
         this.queueOf = queueOf;
         this.hasRate = hasRate;
@@ -68,7 +69,7 @@ final class RoundRobinBuffer<T> {
         return null;
     }
 
-    /** Moves items from the head of the main line to their own. */
+    /** Moves items from the head of the main line to their queues' own lines. */
     void sort(boolean anyRate) {
         sorts = anyRate || lines.size() > 1;
         while (sorts && !main.isEmpty() && hasOwnLine(main.element())) {
@@ -78,7 +79,7 @@ final class RoundRobinBuffer<T> {
         }
     }
 
-    /** Whether an item that is not held may leave before all that are. */
+    /** Returns whether a new item could be sent at once without overtaking a buffered item that must precede it. */
     boolean hasNothingBefore(T item) {
         return main.isEmpty()
                 && (lines.size() == 1
@@ -90,14 +91,16 @@ final class RoundRobinBuffer<T> {
         return !queue.equals(MAIN) && (lines.containsKey(queue) || hasRate.test(queue));
     }
 
-    /** The head of the chosen line, if it belongs there. */
+    /**
+     * Returns the head of the chosen line. Returns null if that is empty, or its head must first move to another line.
+     */
     @Nullable
     T peek() {
         T head = chosen.peekFirst();
         return head != null && sorts && chosenName.equals(MAIN) && hasOwnLine(head) ? null : head;
     }
 
-    /** Removes the head of the chosen line, whose next turn then follows all others. */
+    /** Removes the head of the chosen line. That line is then served after all others. */
     T remove() {
         T head = chosen.remove();
         if (lines.size() > 1) {

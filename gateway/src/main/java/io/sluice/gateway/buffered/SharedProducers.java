@@ -22,8 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets all clients of one credential on an event loop publish through one connection, since a group has room for fewer
- * producers than a node has for clients. That connection ends soon after its last client.
+ * Lets all clients of one credential on an event loop publish through one internal connection, because a queue group
+ * allows fewer producers than a node allows clients. That connection ends soon after its last client.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -37,7 +37,10 @@ public final class SharedProducers {
         this.services = services;
     }
 
-    /** Each client has its own JWT or certificate, so these share by their rule. */
+    /**
+     * Returns the credential by which a client shares producers. Each client has its own JWT or certificate, so such
+     * clients share by the rule that admitted them.
+     */
     public static Credential common(Credential own, Peer peer, Directory directory) {
         Credential shown = own.orCertificate(peer::certificates);
         boolean plainKey = shown instanceof Credential.Key key && !key.isToken();
@@ -72,7 +75,7 @@ public final class SharedProducers {
         return link;
     }
 
-    /** Moves to a new connection when the shared one has ended. */
+    /** The sender of one client. It moves to a new shared connection when the current one has ended. */
     private final class Member implements BatchSender {
         private final Peer peer;
         private final LinkTraits traits;

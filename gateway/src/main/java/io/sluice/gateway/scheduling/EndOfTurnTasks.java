@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gathers the tasks of a {@link LoopTurn}, and runs them as one task of the event loop.
+ * Collects the tasks for the end of a {@link LoopTurn}, and runs them as one task of the event loop.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -19,7 +19,7 @@ public final class EndOfTurnTasks implements LoopTurn {
     private final List<Runnable> tasks = new ArrayList<>();
     private boolean scheduled;
 
-    /** @param afterTurn runs a task on this loop once the current turn's input is worked off */
+    /** @param afterTurn runs a task on this event loop once the current turn's input has been processed */
     public EndOfTurnTasks(Executor afterTurn) {
         this.afterTurn = afterTurn;
     }
@@ -41,7 +41,7 @@ public final class EndOfTurnTasks implements LoopTurn {
         scheduled = false;
     }
 
-    /** A bug in the service of one connection must not reach the others. */
+    /** Runs a task and logs its exception, so that a bug in one connection does not affect the others. */
     public static void runOne(Runnable task) {
         try {
             task.run();

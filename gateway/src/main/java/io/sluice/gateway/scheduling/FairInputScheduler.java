@@ -9,24 +9,28 @@ import io.sluice.queuegroups.api.HeavyTenants;
 import java.util.function.LongSupplier;
 
 /**
- * Clients that sent more at once than one turn of their event loop should take. They go on in later turns, so that the
- * loop reads from others in between. Tenants take turns, and so do the clients of each.
+ * Schedules the clients that have sent more than one turn of their event loop should process. They continue in later
+ * turns, so that the event loop reads from other clients in between. Tenants are served in rotation, and so are the
+ * clients of each tenant.
  *
- * <p>A turn is bounded by time, since the same work takes a hundred times as long where the machine is busy and the
- * code was not compiled yet. Clients of {@link HeavyTenants} also wait here during a pause.
+ * <p>A turn is limited by time, because the same work takes a hundred times as long on a busy machine before the code
+ * is compiled. Clients of {@link HeavyTenants} also wait here while these tenants are paused.
  *
- * <p>A turn that begins late may take a quarter of its delay. So the clients of light tenants do not starve while
- * other work keeps the loop busy.
+ * <p>A turn that begins late may last for a quarter of its delay. So the clients of light tenants do not starve while
+ * other work keeps the event loop busy.
  *
- * <p>Messages that grow count as their tenant's work. Those of all heavy tenants together get the time of one turn.
+ * <p>Expanding a message, for example by decompression, counts as work of its tenant. All heavy tenants together get
+ * the time of one turn for that.
  *
- * <p><em>Confined to:</em> the event loop.
+ * <p><em>Confined to:</em> one event loop.
  */
 public final class FairInputScheduler implements InputScheduler {
-    /** Of one turn, for what all clients sent. After that each is served once more at most. */
+    /**
+     * The time that one turn spends on the input of all clients. Afterwards, each client is served at most once more.
+     */
     public static final long TURN_NS = 1_000_000;
 
-    /** So many clients fill a turn if each uses all its time. */
+    /** This many clients fill a turn if each uses all of its time. */
     public static final int CLIENTS_PER_TURN = 4;
 
     private static final long LONGEST_TURN_NS = 20_000_000;
@@ -143,7 +147,10 @@ public final class FairInputScheduler implements InputScheduler {
         }
     }
 
-    /** Also just after a pause, so that a client does not overtake those that have waited. */
+    /**
+     * Returns whether the tenant is heavy and must wait. That is also true just after a pause, so that a client does
+     * not overtake those that have waited.
+     */
     private boolean isPaused(long tenantId) {
         return (forEndOfPause.armed || heavy.pauseMs() > 0) && heavy.isHeavy(tenantId);
     }
@@ -173,7 +180,7 @@ public final class FairInputScheduler implements InputScheduler {
         turnNumber++;
     }
 
-    /** Clients that go on in a turn of their own, after a delay. */
+    /** Tasks of clients that continue in a separate turn, after a delay. */
     private final class Waiting {
         private final RoundRobinTasks lines = new RoundRobinTasks();
         private final LongSupplier delayMs;
@@ -203,9 +210,10 @@ public final class FairInputScheduler implements InputScheduler {
             endTurn();
             beginTurn(timers.nowNs());
             turnNs = Math.max(TURN_NS, Math.min((beganNs - dueNs) / DELAY_PER_TURN_TIME, LONGEST_TURN_NS));
-            // If the pause has grown meanwhile, all are looked at: tenants that have become light go on.
+            // If the pause has been extended meanwhile, all tasks still run, so that tenants that have become light
+            // continue.
             boolean paused = delayMs.getAsLong() > 0;
-            // Those that add themselves again have had their part of this turn.
+            // Tasks that add themselves again have had their share of this turn.
             for (int left = lines.size(); left > 0 && mayGoOn(paused); left--) {
                 EndOfTurnTasks.runOne(lines.next());
             }

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tasks that wait, in a line for each owner; the lines take turns. So whoever has one task waits for no more than one
- * of each other owner.
+ * Waiting tasks, in one FIFO line for each owner. The lines are served in rotation, so an owner's first task waits for
+ * at most one task of each other owner.
  *
  * <p><em>Invariants:</em> no line is empty. <em>Confined to:</em> one event loop.
  */
 public final class RoundRobinTasks {
-    /** In the order of their turns. */
+    /** The lines, in the order in which they are served. */
     private final Map<Long, Set<Runnable>> byOwner = new LinkedHashMap<>();
 
     private int size;
 
-    /** Adding a task twice is adding it once. */
+    /** Adds a task, unless it is already waiting. */
     public void add(long owner, Runnable task) {
         if (byOwner.computeIfAbsent(owner, none -> new LinkedHashSet<>()).add(task)) {
             size++;
@@ -39,12 +39,12 @@ public final class RoundRobinTasks {
         return size == 0;
     }
 
-    /** Tasks in all lines. */
+    /** Returns the number of tasks in all lines. */
     public int size() {
         return size;
     }
 
-    /** Takes the first of the line whose turn it is; there must be one. */
+    /** Removes and returns the first task of the next line. At least one task must be waiting. */
     public Runnable next() {
         Iterator<Map.Entry<Long, Set<Runnable>>> lines = byOwner.entrySet().iterator();
         Map.Entry<Long, Set<Runnable>> line = lines.next();

@@ -1,4 +1,4 @@
-/** Divides the turns of an event loop among its clients. */
+/** Divides the time of an event loop among its clients. A <em>turn</em> is one iteration of the event loop. */
 @NullMarked
 package io.sluice.gateway.scheduling;
 

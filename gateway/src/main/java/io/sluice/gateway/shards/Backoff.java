@@ -2,12 +2,15 @@ package io.sluice.gateway.shards;
 
 import io.sluice.gateway.spi.Timers;
 
-/** Retries what a shard refused for now, after pauses that grow up to a bound. <em>Confined to:</em> one event loop. */
+/**
+ * Schedules retries of commands that a shard has refused temporarily. The pause doubles with each attempt, up to a
+ * second. <em>Confined to:</em> one event loop.
+ */
 public final class Backoff {
     private static final int FIRST_MS = 25;
     private static final int LONGEST_MS = 1_000;
 
-    /** Their pauses add up to 4.6 s. */
+    /** The number of attempts that take longer than an election. Their pauses add up to 4.6 s. */
     private static final int ATTEMPTS_OF_AN_ELECTION = 9;
 
     private int attempts;
@@ -18,7 +21,7 @@ public final class Backoff {
         timers.after(Math.min(LONGEST_MS, (long) FIRST_MS << Math.min(attempts++, 10)), retry);
     }
 
-    /** As {@link #retry}, but once for all refusals until {@link #resent}. */
+    /** Like {@link #retry}, but does nothing if a retry has been scheduled since the last call of {@link #resent}. */
     public void retryOnce(Timers timers, Runnable retry) {
         if (!planned) {
             planned = true;
@@ -26,17 +29,17 @@ public final class Backoff {
         }
     }
 
-    /** The commands were sent again, for whatever reason. */
+    /** Records that the commands were sent again, so that {@link #retryOnce} schedules the next retry. */
     public void resent() {
         planned = false;
     }
 
-    /** Attempts since the last success. */
+    /** Returns the number of attempts since the last success. */
     int attempts() {
         return attempts;
     }
 
-    /** Whether the attempts since the last success took longer than a shard needs to find a new leader. */
+    /** Returns whether the attempts since the last success took longer than a shard needs to elect a leader. */
     public boolean outlastedElection() {
         return attempts >= ATTEMPTS_OF_AN_ELECTION;
     }

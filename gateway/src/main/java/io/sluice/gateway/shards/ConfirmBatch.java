@@ -3,11 +3,15 @@ package io.sluice.gateway.shards;
 import io.sluice.protocol.frame.Ranges;
 import it.unimi.dsi.fastutil.longs.LongArrayList;
 
-/** Confirmed sequences that gather in a turn, as ascending ranges. */
+/** Collects the sequence numbers that are confirmed during one turn, as ascending ranges. */
 final class ConfirmBatch {
     private final LongArrayList bounds = new LongArrayList();
 
-    /** @param first above every sequence added before since {@link #take} */
+    /**
+     * Adds a range.
+     *
+     * @param first must be above every sequence number that was added since the last {@link #take}
+     */
     void add(long first, long last) {
         int size = bounds.size();
         if (size > 0 && bounds.getLong(size - 1) == first - 1) {
@@ -18,7 +22,7 @@ final class ConfirmBatch {
         }
     }
 
-    /** Whether a range from that sequence on may be added. */
+    /** Returns whether a range that begins at this sequence number may be added. */
     boolean takes(long first) {
         return bounds.isEmpty() || bounds.getLong(bounds.size() - 1) < first;
     }

@@ -4,10 +4,10 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.ShardEvent;
 
 /**
- * Tells a shard that a consumer leaves, and what it settled last, until the shard has confirmed both. Otherwise
- * messages would stay checked out to a consumer that is gone.
+ * Retransmits a closed consumer's last settlements, and the command that removes or detaches it, until the shard has
+ * confirmed both. Otherwise messages would stay checked out to a consumer that no longer exists.
  *
- * <p>It outlives the connection, so it holds only commands with ids. <em>Confined to:</em> one event loop.
+ * <p>It outlives the connection, so it refers only to commands and ids. <em>Confined to:</em> one event loop.
  */
 public final class ConsumerCloser implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
@@ -30,7 +30,8 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
     }
 
     /**
-     * From now on the sender's answers come here; the consumer has said that it leaves.
+     * Takes over the sender number of a consumer that has sent its command to leave. From now on, a new closer receives
+     * the shard's events for that number.
      */
     public static void takeOver(ShardLink shards, long sender, ConsumerCommands commands, SettleBatcher settles) {
         ConsumerCloser closer = new ConsumerCloser(shards, sender, commands, settles);

@@ -14,9 +14,15 @@ import io.sluice.queuegroups.api.command.TimeOutCommand;
 import io.sluice.queuegroups.api.command.UnsubscribeCommand;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of one consumer. <em>Confined to:</em> one event loop. */
+/**
+ * Builds the commands of one consumer, and sends them to its shard. It keeps the commands that open and end the
+ * consumer, so that they can be retransmitted. <em>Confined to:</em> one event loop.
+ */
 public final class ConsumerCommands implements SettleBatcher.Target {
-    /** With less than this a few large messages are all that a consumer has: it waits for each ack to count. */
+    /**
+     * The minimum prefetch in bytes with which acks may wait for other commands. With less, a few large messages fill
+     * the prefetch, and each further delivery waits until an ack is applied.
+     */
     private static final int PATIENT_BYTES = 1 << 20;
 
     private final ShardLink shards;
@@ -54,7 +60,9 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         open(attach.from(tenantId, queue.groupId(), origin, sender));
     }
 
-    /** For the command with which one partition of a consumer leaves. */
+    /**
+     * Sets the {@link Standing} that is sent when this consumer, which is one part of a merged consumer, is detached.
+     */
     public void stood(Standing where) {
         standing = where;
     }
@@ -64,7 +72,10 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         send(command);
     }
 
-    /** Sends the subscription again; the machine repeats its answer for a consumer that it has. */
+    /**
+     * Retransmits the command that subscribes or attaches the consumer. If the consumer exists, the machine repeats its
+     * response.
+     */
     public void resendOpen() {
         if (open != null) {
             openResent = true;
@@ -81,12 +92,14 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         return route;
     }
 
-    /** What beyond a tag is checked out to the consumer; nothing is logged. */
+    /**
+     * Queries the shard for the consumer's unacked messages whose tags are above {@code afterTag}. Nothing is logged.
+     */
     public void ask(int epoch, long afterTag, long upToTag) {
         shards.ask(route.shard(), new ConsumerAsk(queue.groupId(), sender, epoch, afterTag, upToTag));
     }
 
-    /** Whether the consumer is still there. */
+    /** Returns a query that gets a response only if the consumer no longer exists. */
     public ConsumerAsk livenessQuery(int epoch) {
         return new ConsumerAsk(queue.groupId(), sender, epoch, ConsumerAsk.NO_TAG, ConsumerAsk.NO_TAG);
     }
@@ -105,7 +118,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         patientPrefetch = bytes < PATIENT_BYTES ? 0 : count;
     }
 
-    /** For the command by which it leaves; see {@link UnsubscribeCommand#returnMs}. */
+    /** Sets the {@link UnsubscribeCommand#returnMs} of the command that ends this consumer. */
     public void awaitClient(int ms) {
         returnMs = ms;
     }
@@ -119,18 +132,29 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         unsubscribe(false);
     }
 
-    /** @param delete whether its subscription goes too */
+    /**
+     * Removes the consumer from its shard.
+     *
+     * @param delete whether its subscription is deleted too
+     */
     public void unsubscribe(boolean delete) {
         leave(new UnsubscribeCommand(delete, returnMs, firstUnsentTag).from(tenantId, queue.groupId(), origin, sender));
     }
 
-    /** @param suspectTag up to which a message may be why the client is gone, see {@link DetachConsumerCommand} */
+    /**
+     * Reports that the consumer has lost its connection.
+     *
+     * @param suspectTag the highest tag whose message may have crashed the client; see {@link DetachConsumerCommand}
+     */
     public void detach(long graceMs, long suspectTag) {
         leave(new DetachConsumerCommand(graceMs, suspectTag, false, false, returnMs, standing, firstUnsentTag)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 
-    /** Leaves at once. Each unsettled message up to that tag counts as failed, if its queue counts returns. */
+    /**
+     * Detaches the consumer without a grace period. Each unsettled message up to {@code lastTag} counts as failed, if
+     * its queue counts requeues as failures.
+     */
     public void failAll(long lastTag, boolean crashed) {
         leave(new DetachConsumerCommand(0, lastTag, true, !crashed, returnMs, standing, firstUnsentTag)
                 .from(tenantId, queue.groupId(), origin, sender));
@@ -141,7 +165,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         send(command);
     }
 
-    /** Says again that the consumer leaves. */
+    /** Retransmits the command that removes or detaches the consumer. */
     public void resendLeave() {
         if (leave != null) {
             send(leave);
@@ -153,7 +177,10 @@ public final class ConsumerCommands implements SettleBatcher.Target {
         return settle.from(tenantId, queue.groupId(), origin, sender);
     }
 
-    /** While it has more than half of its prefetch to work on, it does not notice when the log takes its acks. */
+    /**
+     * Lets acks wait while they cover less than half of the prefetch. The consumer then has enough other messages to
+     * work on, and does not notice the delay.
+     */
     @Override
     public boolean mayWait(long unappliedAcks) {
         return 2 * unappliedAcks < patientPrefetch;

@@ -9,11 +9,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the shards whether this loop's consumers still exist: a shard that took the gateway for lost has given them up,
- * and nothing else would tell those that wait for their next message.
+ * Queries the shards whether this event loop's consumers still exist. A shard removes the consumers of a gateway that
+ * it considers lost. Without a probe, a consumer that only waits for its next message would never notice that.
  *
- * <p>A few in turn, now and then, and all of a shard when contact to it was regained. <em>Confined to:</em> one event
- * loop.
+ * <p>Every ten seconds, it probes the next consumers in rotation. When contact to a shard is regained, it probes all
+ * consumers of that shard. <em>Confined to:</em> one event loop.
  */
 public final class ConsumerProbe {
     private static final int EVERY_SWEEPS = 40;
@@ -23,20 +23,23 @@ public final class ConsumerProbe {
     private final ObjectLinkedOpenHashSet<Target> targets = new ObjectLinkedOpenHashSet<>();
     private int sweeps;
 
-    /** The way to the shards. */
+    /** Sends queries to a shard. */
     interface Asks {
         void ask(int shard, List<ConsumerAsk> asks);
     }
 
-    /** A consumer that the shard is asked about. */
+    /** A consumer or session state that is probed. */
     public interface Target {
         Route route();
 
-        /** Null while there is nothing to ask. */
+        /** Returns the query for this target, or null if it needs no probe at the moment. */
         @Nullable
         ConsumerAsk livenessQuery();
 
-        /** The shard may have given it up since it sent what comes next. */
+        /**
+         * Called when contact to the shard was regained. The shard may have removed this target after sending the
+         * events that arrive next.
+         */
         void doubt();
     }
 
@@ -49,8 +52,8 @@ public final class ConsumerProbe {
     }
 
     /**
-     * It is gone. Not left to its turn: that comes far later than a client that subscribes and leaves over and over
-     * makes others.
+     * Removes a closed consumer at once. Waiting for its next probe would leak memory, because a client can open and
+     * close consumers faster than they are probed.
      */
     public void remove(Target target) {
         targets.remove(target);
@@ -78,7 +81,7 @@ public final class ConsumerProbe {
         byShard.forEach(this::send);
     }
 
-    /** Doubts all consumers of the shard, and asks for them. */
+    /** Notifies all targets of the shard that they may have been removed, and probes them. */
     void askAll(int shard) {
         List<ConsumerAsk> batch = new ArrayList<>();
         for (Target target : targets) {

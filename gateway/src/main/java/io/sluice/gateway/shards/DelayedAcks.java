@@ -26,7 +26,10 @@ public final class DelayedAcks {
         this.timers = timers;
     }
 
-    /** A consumer must not add its task again before that has run. */
+    /**
+     * Schedules the task that sends a consumer's delayed acks. A consumer must not add its task again before it has
+     * run.
+     */
     public void add(Runnable task) {
         waiting.addLast(new Delayed(timers.nowNs(), task));
         startTimer();

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A producer's sequences that partition 0 has logged, and whose outcome their own partition has yet to decide.
+ * Tracks a producer's sequence numbers whose messages partition 0 has logged and forwarded, and whose outcome the
+ * target partition has yet to decide. Such a sequence number is <em>open</em>.
  *
- * <p>They hold up no outcome of later sequences, but their commands keep their credit and memory. Their outcomes may
- * get lost, so it asks for them. SKIP_SEQUENCES does that without the messages: it only repeats the outcome of a
- * sequence that is used. <em>Confined to:</em> one event loop.
+ * <p>Open sequence numbers do not delay the outcomes of later ones, but their commands keep using credit and memory. An
+ * outcome may get lost, so this class queries overdue ones. It uses SKIP_SEQUENCES for that, which carries no messages,
+ * and only repeats the outcome of a sequence number that is already used. <em>Confined to:</em> one event loop.
  */
 final class ForwardedSequences implements RetransmissionTimer.Requester {
     /** Two seconds. */
@@ -26,7 +27,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     private final RetransmissionTimer timer;
     private final LongSortedSet open = new LongRBTreeSet();
 
-    /** The commands that the shard has answered and that have open sequences, by their first sequence. */
+    /** The commands that the shard has responded to and that have open sequence numbers, by their first one. */
     private final TreeMap<Long, Unresolved.Entry> commands = new TreeMap<>();
 
     private long heldBytes;
@@ -37,7 +38,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
         void visit(long first, long last);
     }
 
-    /** @param giveUp called when the shard of partition 0 does not answer */
+    /** @param giveUp runs when the shard of partition 0 does not respond */
     ForwardedSequences(ShardLink shards, ProducerLog.Opened opened, Runnable giveUp) {
         this.shards = shards;
         this.opened = opened;
@@ -60,12 +61,18 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
         timer.requested();
     }
 
-    /** The shard says that a sequence is still on its way. That may last as long as its partition is away. */
+    /**
+     * Records the shard's report that a message is still being forwarded. That may last for as long as its partition is
+     * unavailable.
+     */
     void stillForwarding() {
         unansweredCount = 0;
     }
 
-    /** Takes a command that is answered to its end. Returns its cost, or 0 if it has open sequences. */
+    /**
+     * Takes over a command to which the shard has responded completely. Returns the credit that this frees: the
+     * command's cost, or 0 if it has open sequence numbers.
+     */
     long answered(Unresolved.Entry command) {
         if (!hasOpen(command)) {
             return command.cost();
@@ -87,7 +94,10 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
         return later.nextLong();
     }
 
-    /** These have their outcome. Visits those that were open, and returns the cost of the commands that are done. */
+    /**
+     * Records that a range of sequence numbers has its outcome, and passes the open ones to the visitor. Returns the
+     * cost of the commands that have no open sequence numbers left.
+     */
     long resolve(long first, long last, RangeVisitor visitor) {
         long from = firstFrom(first);
         if (from > last) {
@@ -107,7 +117,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
         if (oldest) {
             timer.answered();
             if (unansweredCount > 0) {
-                // It took a question to get this outcome, so others may be lost too.
+                // This outcome arrived only after a query, so other outcomes may have been lost too.
                 unansweredCount = 0;
                 askForAll();
             }

@@ -13,15 +13,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The pull receives of one event loop in one queue group. What comes in one turn goes to the shard as one command.
+ * The open pull receives of one event loop in one queue group. The requests of one turn are sent to the shard as one
+ * command.
  *
- * <p><em>Confined to:</em> the event loop.
+ * <p><em>Confined to:</em> one event loop.
  */
 final class GroupReceives {
-    /** {@code log.maxEntryBytes} may be as low as 128 KB. One request alone takes about half of that at most. */
+    /**
+     * The size limit of a command. {@code log.maxEntryBytes} may be as low as 128 KB, and a single request needs at
+     * most about half of that.
+     */
     private static final int COMMAND_BYTES = 103_000;
 
-    /** Of a request without its filter and options, at most. */
+    /** The maximum size of a request without its filter and options. */
     private static final int REQUEST_BYTES = 103;
 
     private final PullReceives all;
@@ -73,7 +77,11 @@ final class GroupReceives {
                 .start(request);
     }
 
-    /** @param served whether it got messages */
+    /**
+     * Removes a request that has ended.
+     *
+     * @param served whether it received messages
+     */
     void finished(PullReceive request, boolean served) {
         if (open.remove(request)) {
             gathered.remove(request);
@@ -128,7 +136,7 @@ final class GroupReceives {
         shards.send(route.shard(), shards.command(route, sender, new ReceiveCommand(requests)));
     }
 
-    /** A command was refused as a whole. */
+    /** Handles the refusal of a whole command. The events for a single request go to its {@link PullReceive}. */
     private void on(ShardEvent event) {
         if (!(event instanceof ShardEvent.Failed failed)) {
             return;

@@ -2,13 +2,16 @@ package io.sluice.gateway.shards;
 
 import java.nio.ByteBuffer;
 
-/** Keeps messages from holding much more memory than they are charged for. */
+/** Copies messages out of large read buffers, so that they do not retain much more memory than they are charged for. */
 public final class MessageCopies {
     private static final int COPY_BELOW_SHARE = 4;
 
     private MessageCopies() {}
 
-    /** The messages, copied if they are a small part of what was read at once: a view would keep all of that. */
+    /**
+     * Returns the messages, as a copy if they fill less than a quarter of their array. A view would retain the whole
+     * array.
+     */
     static ByteBuffer of(ByteBuffer messages) {
         return readBytes(messages) / COPY_BELOW_SHARE <= messages.remaining() ? messages : copy(messages);
     }
@@ -19,7 +22,7 @@ public final class MessageCopies {
                 .flip();
     }
 
-    /** The whole array counts, not only the messages' part of it. */
+    /** Returns the size of the buffer's whole array, or 0 if it has none. */
     @SuppressWarnings("ByteBufferBackingArray")
     private static int readBytes(ByteBuffer messages) {
         return messages.hasArray() ? messages.array().length : 0;

@@ -7,13 +7,13 @@ import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardEvent;
 
 /**
- * Tells a shard that a producer is closed, until it answers. Otherwise the shard would keep the producer as long as
- * this gateway runs.
+ * Retransmits the command that closes a producer until the shard responds. Otherwise the shard would keep the producer
+ * for as long as this gateway runs.
  *
  * <p>It outlives the session. <em>Confined to:</em> one event loop.
  */
 public final class ProducerCloser {
-    /** Over two minutes; the shard gives this gateway up sooner than that. */
+    /** These attempts take over two minutes. A shard considers an unreachable gateway lost sooner than that. */
     private static final int MAX_ATTEMPTS = 20;
 
     private final BufferAccount publishes;
@@ -25,10 +25,11 @@ public final class ProducerCloser {
     }
 
     /**
-     * From now on answers to the closing sender come here.
+     * Sends the command that closes a producer. From now on, a new closer receives the shard's events for the
+     * producer's sender number.
      *
-     * @param publishes memory of what the producer has on its way to the log, which comes before the command that
-     *     closes it
+     * @param publishes the memory of the producer's publishes in flight. They precede the command, so the memory is
+     *     released at the response
      */
     public static void takeOver(ShardLink shards, Route route, ShardCommand close, BufferAccount publishes) {
         ProducerCloser closer = new ProducerCloser(shards, route, close, publishes);

@@ -19,22 +19,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of one producer's sequences to the log and of their outcomes back to the client.
+ * Sends one producer's publishes to the shard's log in the order of their sequence numbers, and reports their outcomes
+ * to the client.
  *
- * <p>Commands are kept until their outcome is known. When one gets lost on the way (the shard says {@code UNAVAILABLE},
- * or a later one arrived first and was refused as out of sequence, or the shard has a new leader) all are sent again in
- * order, after a pause; silence is probed first ({@link #overdue}). The machine answers those it knows with their
- * recorded outcome. After {@link #MAX_ATTEMPTS} in a row without progress the outcome stays open and the producer is
- * given up. The shard answers sequences in order, but the outcomes of {@link ForwardedSequences} come later.
+ * <p>Each command is kept until its outcome is known. A command counts as lost if the shard responds with
+ * {@code UNAVAILABLE}, or refuses a later command as out of sequence. Then all commands are retransmitted in order,
+ * after a pause. A new leader gets them at once. If the shard does not respond at all, it is probed first (see
+ * {@link #overdue}). The machine responds to a duplicate with the recorded outcome. After {@link #MAX_ATTEMPTS}
+ * attempts without progress, the producer is closed, and the remaining outcomes stay unknown.
+ *
+ * <p>The shard responds to sequence numbers in order, but the outcomes of {@link ForwardedSequences} arrive later.
  * <em>Confined to:</em> one event loop.
  */
 public final class ProducerLog {
-    /** About eight seconds. */
+    /** These attempts take about eight seconds. */
     static final int MAX_ATTEMPTS = 14;
 
     private static final int SHARD_RETRY_MS = 250;
     private static final int LARGEST_PIECE = 1 << 16;
-    /** Over half a minute. */
+    /** These probes take over half a minute. */
     static final int MAX_PROBES = 5;
 
     private final ShardLink shards;
@@ -50,7 +53,7 @@ public final class ProducerLog {
     private final BufferAccount memory;
     private long chargedBytes;
     private long nextSequence;
-    /** Highest sequence that is used up, or will be by what is under way. */
+    /** The highest sequence number that is used, or that a command in flight will use. */
     private long lastSequence;
 
     private boolean pausing;
@@ -62,15 +65,19 @@ public final class ProducerLog {
     private @Nullable PendingSkip skip;
 
     /**
-     * Most messages of a command since selectors made the shard take only a part of one; else 0. Commands then go one
-     * at a time, since the shard would log and refuse all that follow a part.
+     * The maximum number of messages in a command, after the shard has accepted only a part of one because of its
+     * selectors; otherwise 0. While it is set, commands are cut into <em>pieces</em> and sent one at a time, because
+     * the shard would log and refuse all commands that follow a partly accepted one.
      */
     private long pieceCount;
 
     private long pieceFirst;
     private long pieceLast;
 
-    /** @param giveUp called when a shard can't be reached @param timer told of what is asked and answered */
+    /**
+     * @param giveUp runs when the shard cannot be reached, and must close the producer
+     * @param timer the producer's timer, to which this class reports requests and responses
+     */
     public ProducerLog(
             ShardLink shards,
             BufferAccount memory,
@@ -91,18 +98,24 @@ public final class ProducerLog {
         unresolved.startAfter(opened.lastSequence);
     }
 
-    /** Who publishes. @param lastSequence highest sequence that had an outcome when the producer was opened */
+    /**
+     * Identifies an open producer.
+     *
+     * @param lastSequence the highest sequence number that had an outcome when the producer was opened
+     */
     public record Opened(Route route, long sender, ClientProducer.Listener client, int epoch, long lastSequence) {}
 
-    /** Refused publishes that follow one another for the same reason become one command. */
+    /**
+     * Consecutive publishes that the gateway has refused with the same error code. One SKIP_SEQUENCES covers them all.
+     */
     private record PendingSkip(long first, long last, long cost, Refusal refusal) {}
 
-    /** The sequence at which a publish goes on. */
+    /** Returns the sequence number that the next new publish should have. */
     private long dueSequence() {
         return isIdle() ? lastSequence + 1 : nextSequence;
     }
 
-    /** Why a publish that starts at this sequence is not taken. */
+    /** Returns the refusal for a publish that begins at this unexpected sequence number. */
     public Refusal outOfSequence(String producer, long sequence) {
         long due = dueSequence();
         return due == 1
@@ -113,9 +126,11 @@ public final class ProducerLog {
     }
 
     /**
-     * Whether a publish may start here. While nothing is under way it may start at an earlier sequence: the client
-     * sends again what it has no outcome of, and the machine answers duplicates with their recorded outcome. It
-     * may leave out those between them, since forwarded sequences get their outcome after later ones.
+     * Returns whether a publish may begin at this sequence number, and continues from there if so.
+     *
+     * <p>While no command is in flight, a publish may begin at an earlier sequence number. The client then retransmits
+     * the messages whose outcome it lacks, and the machine responds to duplicates with the recorded outcome. The client
+     * may omit messages between them, because forwarded messages get their outcomes after later ones.
      */
     public boolean tryStartAt(long firstSequence) {
         if (isIdle() && firstSequence >= 1 && firstSequence <= lastSequence + 1) {
@@ -132,7 +147,7 @@ public final class ProducerLog {
         return firstSequence == nextSequence;
     }
 
-    /** Whether a sequence waits for its outcome from another partition. */
+    /** Returns whether any sequence number waits for its outcome from another partition. */
     public boolean hasForwarded() {
         return !forwarded.isEmpty();
     }
@@ -142,6 +157,8 @@ public final class ProducerLog {
     }
 
     /**
+     * Sends a batch to the log, with the next sequence numbers.
+     *
      * @param placed see {@link ShardCommand#PARTITION_ZERO_ONLY}
      * @param early see {@link ShardCommand#EARLY_CONFIRM}
      */
@@ -180,7 +197,10 @@ public final class ProducerLog {
         return first;
     }
 
-    /** Uses up the next sequences without a message. */
+    /**
+     * Uses up the next sequence numbers for publishes that the gateway has refused. The shard records the refusal as
+     * their outcome.
+     */
     public void skip(int count, long cost, Refusal refusal) {
         long first = use(count);
         PendingSkip before = skip;
@@ -216,7 +236,10 @@ public final class ProducerLog {
         }
     }
 
-    /** The outcome of these sequences comes later. Answers the cost of what has its outcome now. */
+    /**
+     * Handles the shard's report that it forwards these messages, whose outcomes will arrive later. Returns the credit
+     * that this frees.
+     */
     public long forwarding(long first, long toldLast) {
         forwarded.stillForwarding();
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
@@ -228,7 +251,7 @@ public final class ProducerLog {
         return progress(last);
     }
 
-    /** Answers the cost of what has its outcome now. */
+    /** Handles the shard's confirm of a range of sequence numbers. Returns the credit that this frees. */
     public long confirmed(long first, long last, long firstOffset) {
         long cost = forwarded.resolve(first, last, this::confirm);
         charge();
@@ -260,7 +283,7 @@ public final class ProducerLog {
         }
     }
 
-    /** Answers the cost of what has its outcome now. */
+    /** Handles the shard's rejection of a range of sequence numbers. Returns the credit that this frees. */
     public long rejected(ShardEvent.Rejected event) {
         long cost = 0;
         if (event.code().usesSequence()) {
@@ -288,7 +311,7 @@ public final class ProducerLog {
         if (continuesInPieces(event)) {
             return 0;
         }
-        // Sequences are contiguous here, so only a lost command can make the machine see a gap.
+        // Sequence numbers are contiguous here, so only a lost command can cause a gap at the machine.
         if (!event.code().usesSequence() || missing(event.firstSequence())) {
             lost();
             return 0;
@@ -312,7 +335,10 @@ public final class ProducerLog {
         return pieceCount > 0 && event.code() == ErrorCode.OUT_OF_SEQUENCE && first > pieceFirst;
     }
 
-    /** Pieces grow while they are taken whole. At last, commands go without waiting for each other again. */
+    /**
+     * Sends the next piece once the previous one has its outcome. Pieces grow while the shard accepts them whole. Above
+     * {@link #LARGEST_PIECE}, commands are sent whole and without waiting again.
+     */
     private void sendNextPiece() {
         if (pausing || unresolved.isEmpty() || unresolved.resolvedSequence() < pieceLast) {
             return;
@@ -334,17 +360,21 @@ public final class ProducerLog {
         }
     }
 
-    /** An outcome may be told twice, also of sequences beyond those that the client sent again since. */
+    /**
+     * Limits a reported sequence number to those that have been sent. The shard may report an outcome twice, also for
+     * sequence numbers beyond those that the client has retransmitted so far.
+     */
     private long awaited(long lastSequenceTold) {
         return Math.min(lastSequenceTold, nextSequence - 1);
     }
 
-    /** The shard refuses too, without saying for how long. */
+    /** Returns the retry time for a rejection. When the shard itself throttles a publish, it states no time. */
     private static int retryAfterMs(ShardEvent.Rejected event, Unresolved.Entry entry) {
         boolean byShard = event.code() == ErrorCode.THROTTLED && entry.retryAfterMs() == 0;
         return byShard ? SHARD_RETRY_MS : entry.retryAfterMs();
     }
 
+    /** Returns whether outcomes before this sequence number are missing, and schedules a retransmission if so. */
     private boolean missing(long first) {
         boolean gap = first > unresolved.resolvedSequence() + 1;
         if (gap) {
@@ -353,6 +383,7 @@ public final class ProducerLog {
         return gap;
     }
 
+    /** Records the shard's responses up to this sequence number. Returns the credit that this frees. */
     private long progress(long last) {
         backoff.succeeded();
         timer.answered();
@@ -376,7 +407,7 @@ public final class ProducerLog {
         memory.add(change);
     }
 
-    /** A command or an outcome got lost: sends everything again after a pause. */
+    /** Schedules a retransmission of all commands after a pause, because a command or an outcome was lost. */
     public void lost() {
         if (ended || pausing || unresolved.isEmpty()) {
             return;
@@ -408,14 +439,15 @@ public final class ProducerLog {
         shards.send(opened.route.shard(), entry.command());
     }
 
-    /** Whether anything has no outcome yet. */
+    /** Returns whether any command has no response yet. */
     public boolean awaitsAnswer() {
         return !unresolved.isEmpty();
     }
 
     /**
-     * No outcome came for a while. The shard may just be slow, so only the oldest command is sent again. If that
-     * brought its outcome and no other follows, they were lost, and all are sent again.
+     * Probes the shard, because no outcome has arrived for a while. The shard may only be slow, so only the oldest
+     * command is retransmitted. If that brings its outcome and no other outcome follows, the other commands were lost,
+     * and all are retransmitted.
      */
     public void overdue() {
         Unresolved.Entry oldest = unresolved.oldest();
@@ -433,7 +465,9 @@ public final class ProducerLog {
         }
     }
 
-    /** What the older leader did not log is lost, and so may be what it said last. */
+    /**
+     * Retransmits all commands. Those that the previous leader did not log are lost, and its last events may be too.
+     */
     public void leaderChanged() {
         resend();
     }
@@ -444,7 +478,8 @@ public final class ProducerLog {
     }
 
     /**
-     * Answers an account with what is on its way to the log: that stays charged until the log has taken or refused it.
+     * Moves the charge for the commands in flight into a separate account, and returns it. They stay charged until the
+     * log has accepted or refused them.
      */
     public BufferAccount handOver() {
         long bytes = chargedBytes;
@@ -452,7 +487,7 @@ public final class ProducerLog {
         return memory.split(bytes);
     }
 
-    /** The end of a turn: what gathered goes out. */
+    /** Sends the pending skip to the shard, and the collected confirms to the client. Call it at the end of a turn. */
     public void flush() {
         sendSkip();
         sendConfirms();

@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts a PUBLISH that is not atomic. */
+/** Cuts a PUBLISH that is not atomic into smaller commands, for a shard that has accepted only a part of it. */
 final class PublishPieces {
     private PublishPieces() {}
 
-    /** The command with only these of its sequences. */
+    /** Returns a copy of the command that contains only the messages in this range of sequence numbers. */
     static ShardCommand cut(ShardCommand whole, long firstSequence, long lastSequence) {
         PublishCommand publish = PublishCommand.read(new PayloadReader(whole));
         ByteBuffer messages = whole.tail();

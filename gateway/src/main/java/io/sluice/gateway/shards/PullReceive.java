@@ -13,20 +13,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's request for messages, until the shard has answered it. If the client goes first, the shard is told, and
- * takes back what it gave out.
+ * One pull receive, from its opening until the shard has responded. If the client cancels it first, the request is sent
+ * again for zero messages, and the shard requeues the messages that it has delivered for it.
  *
- * <p><em>Invariants:</em> the client is told once. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> the client gets at most one outcome. <em>Confined to:</em> one event loop.
  */
 public final class PullReceive implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
-    /** After the end of its wait; some seconds in all. */
+    /** The number of retransmissions after the end of the request's wait. They take some seconds in all. */
     private static final int MAX_REPEATS = 5;
 
     private final GroupReceives group;
     private final ReceiveRequest wish;
     private final long order;
-    /** Told of the end, unless the request is counted. */
+    /** The client that gets {@link Client#ended}; null if the request is counted. */
     private final @Nullable Client uncounted;
 
     private final long untilNs;
@@ -34,17 +34,23 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private final TreeMap<Long, Delivered> messages = new TreeMap<>();
     private @Nullable Client client;
     private @Nullable Received response;
-    /** Given as it is sent: the shard takes a number below the last one for an old request. 0 until then. */
+    /**
+     * The sender number, or 0 until the request is sent. It is assigned that late because the shard treats a number
+     * below the last one as an old request.
+     */
     private long number;
 
     private boolean parked;
     private boolean sent;
     private boolean repeated;
     private int repeats;
-    /** The next answer may have waited in a frozen node until its leases ended. The shard repeats no such answer. */
+    /**
+     * Whether the next response may have waited in a frozen node until its leases expired. The request is then
+     * retransmitted, because the shard does not repeat an expired response.
+     */
     private boolean doubted;
 
-    /** What a client asks for; see {@link io.sluice.gateway.spi.Operations.Pull}. */
+    /** The parameters of a pull receive; see {@link io.sluice.gateway.spi.Operations.Pull}. */
     public record ReceiveRequest(
             long queueId,
             SubscriptionSpec subscription,
@@ -53,28 +59,31 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             int waitMs,
             int leaseMs,
             boolean visibility) {
-        /** The same in another partition, or with another wait. */
+        /** Returns a copy for another partition, or with another wait. */
         public ReceiveRequest at(long otherQueueId, int otherWaitMs) {
             return new ReceiveRequest(
                     otherQueueId, subscription, maxMessages, maxBytes, otherWaitMs, leaseMs, visibility);
         }
     }
 
-    /** Who waits for the answer. */
+    /** Receives the outcome of a pull receive. */
     public interface Client {
         /**
-         * Takes the messages, by ascending tag; none if nothing came in time.
+         * Receives the messages in ascending order of tags. The list is empty if the wait timed out.
          *
-         * @return false if it cannot take them: then they return to their queue, without a failure
+         * @return false if the client cannot accept the messages. They are then requeued without a failure
          */
         boolean received(List<Delivered> messages, Received response);
 
         void refused(Refusal refusal);
 
-        /** The shard is done with a request that is not counted, also after a cancel. */
+        /** Called when a request that is not counted has ended at the shard, also after a cancel. */
         default void ended() {}
 
-        /** Whether it counts in {@link PullReceives#MAX_OF_TENANT}. If not, the heap's account must bound it. */
+        /**
+         * Returns whether the request counts towards {@link PullReceives#MAX_OF_TENANT}. If not, the caller must limit
+         * such requests through the heap account.
+         */
         default boolean isCounted() {
             return true;
         }
@@ -112,14 +121,14 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         return OVERDUE_SWEEPS + leftMs() / RetransmissionQueue.SWEEP_MS;
     }
 
-    /** Asks the shard. Until then the client waits as at an empty queue. */
+    /** Sends the request to the shard, or parks it. Until this call, the client waits as it would at an empty queue. */
     public void start() {
         if (group.isOpen(this)) {
             group.start(this);
         }
     }
 
-    /** Its {@link QueueReceives} sends it later, or ends its wait. */
+    /** Marks the request as parked. Its {@link QueueReceives} will send it later, or end its wait. */
     void park() {
         parked = true;
     }
@@ -131,7 +140,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         group.send(this);
     }
 
-    /** For a command that is sent now. */
+    /** Returns this request's part of a command that is being sent now. */
     ReceiveCommand.Request request() {
         if (number == 0) {
             number = group.shards().senders().add(this::on);
@@ -148,10 +157,10 @@ public final class PullReceive implements RetransmissionTimer.Requester {
                 wish.visibility());
     }
 
-    /** The client wants no answer any more. */
+    /** Cancels the request. The client gets no outcome. */
     public void cancel() {
         if (number == 0) {
-            // The shard has not heard of it.
+            // The request has not been sent to the shard.
             finish();
         } else if (client != null) {
             client = null;
@@ -174,7 +183,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         } else if (event instanceof ShardEvent.Failed failed) {
             refused(Refusal.of(failed));
         } else if (event instanceof ShardEvent.ConsumerClosed closed) {
-            // Its messages could not be read.
+            // The shard could not read the messages.
             tellRefused(Refusal.of(closed.code(), closed.message()));
         }
     }
@@ -187,7 +196,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             response = client == null ? null : received;
             complete();
         } else if (client != null && repeated) {
-            // The shard takes a repeated request for answered if a later one arrived before it.
+            // The shard treats a retransmitted request as already served if a later request arrived before it.
             renew();
         } else {
             tellNothing();
@@ -231,7 +240,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         }
     }
 
-    /** The shard will not serve it. */
+    /** Ends the request, because the shard has refused it. */
     void refused(Refusal refusal) {
         finish();
         if (client != null) {
@@ -280,7 +289,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
                     ErrorCode.UNAVAILABLE, "the shard of queue group " + group.route().group + " does not respond; try again"));
         }
         if (repeats == 1) {
-            // The pause was as long as the client's wait.
+            // The first timeout was as long as the client's wait, so restart with a short one.
             timer.answered();
             timer.expectSoon();
         }

@@ -7,19 +7,27 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The pull receives of one event loop. <em>Confined to:</em> the event loop. */
+/**
+ * Opens the pull receives of one event loop, groups them by queue group, and limits their number for each tenant.
+ * <em>Confined to:</em> one event loop.
+ */
 public final class PullReceives {
-    /** Of one tenant; those whose client has gone count until the shard knows. */
+    /**
+     * The maximum number of one tenant's open requests. A cancelled request counts until the shard has confirmed that.
+     */
     public static final int MAX_OF_TENANT = 20_000;
 
-    /** Within this time after an empty response, a client that polls continuously has asked again. */
+    /** A client that polls continuously sends its next request within this time after an empty response. */
     private static final int REMEMBER_IDLE_MS = 1_000;
 
     private final ShardLink shards;
     private final LoopTurn turn;
     private final Long2ObjectOpenHashMap<GroupReceives> groups = new Long2ObjectOpenHashMap<>();
     private final Long2IntOpenHashMap counts = new Long2IntOpenHashMap();
-    /** Idle queues whose last request has just ended. Clients that began together also end and ask again together. */
+    /**
+     * The idle queues whose last request has just ended. Clients that began together also time out and poll again
+     * together, which leaves their queue without a request for a moment.
+     */
     private final Set<QueueReceives.Source> recentlyIdle = new HashSet<>();
 
     public PullReceives(ShardLink shards, LoopTurn turn) {
@@ -27,7 +35,7 @@ public final class PullReceives {
         this.turn = turn;
     }
 
-    /** A request that is not sent yet. @return null if the tenant has its most here */
+    /** Creates a request without sending it. Returns null if the tenant has reached {@link #MAX_OF_TENANT}. */
     public @Nullable PullReceive open(Route route, PullReceive.ReceiveRequest wish, PullReceive.Client client) {
         if (client.isCounted()) {
             if (counts.get(route.tenantId) >= MAX_OF_TENANT) {
@@ -53,7 +61,7 @@ public final class PullReceives {
         shards.timers().after(REMEMBER_IDLE_MS, () -> recentlyIdle.remove(source));
     }
 
-    /** Returns whether the queue was idle a moment ago, and forgets that. */
+    /** Returns whether the queue was idle a moment ago, and removes that record. */
     boolean takeIdle(QueueReceives.Source source) {
         return recentlyIdle.remove(source);
     }
@@ -66,7 +74,7 @@ public final class PullReceives {
                 && (recentlyIdle.contains(source) || group != null && group.isQueueIdle(source));
     }
 
-    /** How many have no answer yet. */
+    /** Returns how many counted requests of the tenant are open. */
     public int count(long tenantId) {
         return counts.get(tenantId);
     }

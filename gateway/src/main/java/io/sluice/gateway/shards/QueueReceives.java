@@ -8,17 +8,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The pull receives of one event loop in one queue. While the queue is idle, a few wait in its shard. The others are
- * <em>parked</em>: they wait here, and cost the log nothing.
+ * The pull receives of one event loop in one queue. While the queue is idle, only a few of them wait in its shard. The
+ * others are <em>parked</em>: they wait in the gateway, and add nothing to the log.
  *
- * <p><em>Invariants:</em> while one is parked, at least {@link #SENT_WHILE_IDLE} are at the shard, so a message is
- * noticed at once. <em>Confined to:</em> the event loop.
+ * <p><em>Invariants:</em> while a request is parked, at least {@link #SENT_WHILE_IDLE} others wait in the shard, so a
+ * new message is noticed at once. <em>Confined to:</em> one event loop.
  */
 final class QueueReceives {
     private static final int SENT_WHILE_IDLE = 4;
-    /** Without a message for so long, a queue is idle. Shorter waits are never parked. */
+    /** A queue is idle after this time without a message. Requests with a shorter wait are never parked. */
     private static final long IDLE_NS = 1_000_000_000L;
-    /** Parked waits end in steps, so that the loop wakes up less often. */
+    /** The waits of parked requests are rounded up to this step, so that the event loop wakes up less often. */
     private static final long STEP_NS = 100_000_000L;
 
     private final Timers timers;
@@ -28,7 +28,10 @@ final class QueueReceives {
     private long activeNs;
     private long dueNs = Long.MAX_VALUE;
 
-    /** Each subscription of a topic counts as a queue: one may have messages while another is idle. */
+    /**
+     * Identifies a queue. Each subscription of a topic counts as a queue, because one may have messages while another
+     * is idle.
+     */
     record Source(long groupId, long queueId, SubscriptionSpec subscription) {}
 
     /** @param idle whether the queue was idle when its last request ended a moment ago */
@@ -64,18 +67,22 @@ final class QueueReceives {
         request.send();
     }
 
-    /** @param served whether it got messages */
+    /**
+     * Removes a request that has ended, and sends parked requests in its place.
+     *
+     * @param served whether it received messages
+     */
     void finished(PullReceive request, boolean served) {
         if (!sent.remove(request)) {
             parked.remove(request);
         } else if (served) {
             activeNs = timers.nowNs();
-            // There may be more messages. Each answer brings several requests, so a few rounds reach all of them.
+            // There may be more messages. Each response sends several requests, so a few rounds reach all parked ones.
             for (int i = 0; i < SENT_WHILE_IDLE && !parked.isEmpty(); i++) {
                 send(parked.pollFirst());
             }
         } else if (sent.size() < SENT_WHILE_IDLE && !parked.isEmpty()) {
-            // The one that can stay there longest.
+            // Send the request that can wait in the shard for the longest time.
             send(parked.pollLast());
         }
     }

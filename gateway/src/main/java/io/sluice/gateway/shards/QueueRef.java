@@ -5,9 +5,9 @@ import io.sluice.protocol.Partitions;
 import io.sluice.queuegroups.api.RefusalCause;
 
 /**
- * A queue, or one partition of it, by its stored names and its ids.
+ * Identifies a queue, or one partition of it, by its stored names, its ids and its shard.
  *
- * @param whole whether the client used the plain name, so that this stands for all partitions
+ * @param whole whether the client used the queue's plain name, so that this reference stands for all partitions
  */
 public record QueueRef(String group, String queue, int shard, long groupId, long queueId, boolean whole) {
     public QueueRef(String group, String queue, int shard, long groupId, long queueId) {
@@ -18,7 +18,10 @@ public record QueueRef(String group, String queue, int shard, long groupId, long
         return Math.max(0, Partitions.numberIn(group));
     }
 
-    /** What to add when a queue is not found in that group. Empty unless the name addresses a partition above 0. */
+    /**
+     * Returns the remedy to append to the error that a queue was not found in this group. It is empty unless the
+     * group's name addresses a partition above 0.
+     */
     public static String partitionRemedy(String group) {
         int partition = Partitions.numberIn(group);
         return partition < 1
@@ -27,7 +30,10 @@ public record QueueRef(String group, String queue, int shard, long groupId, long
                         + "; take a lower number, or the plain name " + Partitions.home(group);
     }
 
-    /** A shard's refusal, with the name that the shard could not know. */
+    /**
+     * Adds the queue's name to a shard's refusal for a missing queue, because the shard has only the id. Returns other
+     * refusals unchanged.
+     */
     public Refusal explain(Refusal refusal) {
         return refusal.why == RefusalCause.NO_QUEUE
                 ? Refusal.of(refusal.code, "there is no queue " + address())

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One SETTLE_RECEIPTS, repeated until the shard has answered it. <em>Confined to:</em> one event loop. */
+/**
+ * Sends one SETTLE_RECEIPTS command, retransmits it until the shard responds, and reports the outcome of each
+ * settlement. <em>Confined to:</em> one event loop.
+ */
 final class ReceiptBatch {
-    /** About a quarter of a minute in all. */
+    /** These retransmissions take about a quarter of a minute in all. */
     private static final int MAX_REPEATS = 4;
 
     private final List<ReceiptSettles.Waiting> settlements;
@@ -37,7 +40,7 @@ final class ReceiptBatch {
             if (failed.code() == ErrorCode.UNAVAILABLE) {
                 request.retryAfterPause();
             } else {
-                // The queue group is gone, and the message with it.
+                // The queue group no longer exists, and neither do its messages.
                 answer(i -> false);
             }
         }

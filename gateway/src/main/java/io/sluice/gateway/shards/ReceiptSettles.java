@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settlements of pulled messages, of all clients of one event loop. What comes in one turn for one queue group goes to
- * the shard as one command. <em>Confined to:</em> the event loop.
+ * Batches the settlements of pulled messages for all clients of one event loop. The settlements of one turn for one
+ * queue group are sent to the shard as one command. <em>Confined to:</em> one event loop.
  */
 public final class ReceiptSettles {
-    /** Of one tenant, without an outcome. */
+    /** The maximum number of one tenant's settlements without an outcome. */
     private static final int MAX_OF_TENANT = 20_000;
 
     private static final int MAX_IN_COMMAND = 2_000;
@@ -26,9 +26,9 @@ public final class ReceiptSettles {
     private Map<Route, List<Waiting>> gathered = new LinkedHashMap<>();
 
     /**
-     * A settlement whose outcome is not known.
+     * A settlement that waits for its outcome.
      *
-     * @param outcome told whether the client still had the message; null if the shard does not answer
+     * @param outcome see {@link #settle}
      */
     record Waiting(Settlement settlement, Consumer<@Nullable Boolean> outcome) {}
 
@@ -37,7 +37,10 @@ public final class ReceiptSettles {
         this.turn = turn;
     }
 
-    /** Makes room for so many; {@link #release} gives it back. @return false if the tenant has too many under way */
+    /**
+     * Counts settlements towards the tenant's limit, until {@link #release} is called. Returns false, and counts
+     * nothing, if the tenant has too many in flight.
+     */
     public boolean reserve(long tenantId, int count) {
         int now = counts.get(tenantId);
         if (now > 0 && now + count > MAX_OF_TENANT) {
@@ -53,7 +56,12 @@ public final class ReceiptSettles {
         }
     }
 
-    /** @param outcome told whether the client still had the message; null if the shard does not answer */
+    /**
+     * Sends a settlement at the end of the turn.
+     *
+     * @param outcome receives whether the message was still checked out under its receipt, or null if the shard does
+     *     not respond
+     */
     public void settle(Route route, Settlement settlement, Consumer<@Nullable Boolean> outcome) {
         if (gathered.isEmpty()) {
             turn.atEnd(this::flush);

@@ -6,10 +6,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The timers of all commands of one event loop that have no answer yet. <em>Confined to:</em> the loop. */
+/**
+ * The {@link RetransmissionTimer}s of one event loop that wait for a response. A periodic <em>sweep</em> advances all
+ * of them by one step. <em>Confined to:</em> one event loop.
+ */
 public final class RetransmissionQueue {
     private static final Logger LOG = LoggerFactory.getLogger(RetransmissionQueue.class);
-    /** Pause between two sweeps. */
+    /** The time between two sweeps. */
     public static final int SWEEP_MS = 250;
 
     private final List<RetransmissionTimer> timers = new ArrayList<>();
@@ -22,7 +25,9 @@ public final class RetransmissionQueue {
         return timers.size();
     }
 
-    /** Call it every {@link #SWEEP_MS}. Timers that are added meanwhile have their turn next time. */
+    /**
+     * Advances all timers. Call it every {@link #SWEEP_MS}. Timers that are added during a sweep wait for the next one.
+     */
     void sweep() {
         int size = timers.size();
         int kept = 0;
@@ -35,7 +40,7 @@ public final class RetransmissionQueue {
         timers.subList(kept, size).clear();
     }
 
-    /** A bug in the service of one connection must not reach the others. */
+    /** Advances one timer, and catches its exceptions, so that a bug in one connection does not affect the others. */
     private static boolean sweepOne(RetransmissionTimer timer) {
         try {
             return timer.sweep();
@@ -49,7 +54,7 @@ public final class RetransmissionQueue {
         retransmit(route -> route.shard() == shard);
     }
 
-    /** The group is in another shard now. */
+    /** Retransmits the pending commands of a queue group that has moved to another shard. */
     void moved(long groupId) {
         retransmit(route -> route.groupId == groupId);
     }

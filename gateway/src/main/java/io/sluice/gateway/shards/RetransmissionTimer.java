@@ -1,10 +1,10 @@
 package io.sluice.gateway.shards;
 
 /**
- * Has one requester retransmit what a shard does not answer, with growing pauses.
+ * Makes one requester retransmit its commands while the shard does not respond. The pause doubles each time.
  *
- * <p>It counts the sweeps of {@link RetransmissionQueue} instead of reading a clock, so a request costs the message
- * path only a flag. <em>Confined to:</em> one event loop.
+ * <p>It counts the sweeps of {@link RetransmissionQueue} instead of reading a clock, so a request on the message path
+ * only sets a flag. <em>Confined to:</em> one event loop.
  */
 public final class RetransmissionTimer {
     private static final int LONGEST_SWEEPS = 32;
@@ -18,22 +18,24 @@ public final class RetransmissionTimer {
     private boolean soon;
     private boolean queued;
 
-    /** A producer or consumer that sends commands to a shard and expects answers. */
+    /** A producer, consumer or request that sends commands to a shard and expects responses. */
     public interface Requester {
-        /** To the queue group that the commands are for. */
+        /** Returns the route to the queue group that receives the commands. */
         Route route();
 
-        /** Whether any command is without an answer. */
+        /** Returns whether any command has no response yet. */
         boolean awaitsAnswer();
 
-        /** Sends the commands without an answer again, since the answer is overdue. */
+        /** Retransmits the commands that have no response, because the response is overdue. */
         void retransmit();
 
-        /** Another leader or another shard answers now; what the former one was sent may be lost. */
+        /**
+         * Called when the queue group has another leader or another shard. Commands to the previous one may be lost.
+         */
         void leaderChanged();
     }
 
-    /** @param firstSweeps sweeps without an answer before the first retransmission */
+    /** @param firstSweeps the number of sweeps without a response before the first retransmission */
     public RetransmissionTimer(RetransmissionQueue queue, Requester requester, int firstSweeps) {
         this.queue = queue;
         this.requester = requester;
@@ -45,7 +47,7 @@ public final class RetransmissionTimer {
         return requester;
     }
 
-    /** A command was sent that will be answered. */
+    /** Starts the timer unless it is running. Call it when sending a command that expects a response. */
     public void requested() {
         if (!queued) {
             queued = true;
@@ -54,19 +56,19 @@ public final class RetransmissionTimer {
         }
     }
 
-    /** The same, for an answer that is overdue after so many sweeps from now. */
+    /** Restarts the timer, so that the response is overdue after this many sweeps. */
     void restart(int sweeps) {
         firstSweeps = sweeps;
         moved = true;
         requested();
     }
 
-    /** An answer came. */
+    /** Records that a response has arrived, which restarts the timer at the next sweep. */
     public void answered() {
         moved = true;
     }
 
-    /** The next answer counts as overdue if it does not follow at once. */
+    /** Shortens the timeout to one sweep when the timer restarts next. */
     void expectSoon() {
         soon = true;
     }

@@ -4,10 +4,11 @@ import io.sluice.queuegroups.api.ShardCommand;
 import java.util.OptionalLong;
 
 /**
- * One command that is sent until its shard answers: again when the answer is overdue, and to each new leader.
+ * Sends one command until its shard responds. It retransmits the command when the response is overdue, and to each new
+ * leader.
  *
- * <p>Its owner reads the events of the command's sender, and calls {@link #end} at the answer. The machine must take a
- * repeat of the command without harm. <em>Confined to:</em> one event loop.
+ * <p>Its owner receives the events for the command's sender number, and calls {@link #end} at the response. The command
+ * must be idempotent. <em>Confined to:</em> one event loop.
  */
 final class RetriedCommand implements RetransmissionTimer.Requester {
     private static final int OVERDUE_SWEEPS = 4;
@@ -21,7 +22,10 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
     private OptionalLong deadlineNs = OptionalLong.empty();
     private boolean ended;
 
-    /** @param unanswered runs when the answer is still overdue after {@code mostRepeats}; it must call {@link #end} */
+    /**
+     * @param unanswered runs when the response is still overdue after {@code maxRepeats} retransmissions; it must call
+     *     {@link #end}
+     */
     RetriedCommand(ShardLink shards, Route route, ShardCommand command, int maxRepeats, Runnable unanswered) {
         this.shards = shards;
         this.route = route;
@@ -35,7 +39,7 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
         send();
     }
 
-    /** The shard refused the command for now. */
+    /** Schedules a retransmission after a back-off, because the shard has refused the command temporarily. */
     void retryAfterPause() {
         backoff.retryOnce(shards.timers(), () -> {
             backoff.resent();
@@ -43,7 +47,7 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
         });
     }
 
-    /** Stops the repeats, and releases the command's sender. */
+    /** Stops the retransmissions, and releases the command's sender number. */
     void end() {
         if (!ended) {
             ended = true;
@@ -51,7 +55,10 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
         }
     }
 
-    /** After that time a response is still awaited, but a refusal or a new leader ends the command as unanswered. */
+    /**
+     * Limits retransmissions to this time from now. Afterwards a response is still awaited, but a temporary refusal or
+     * a new leader ends the command as unanswered.
+     */
     void repeatOnlyFor(long ms) {
         deadlineNs = OptionalLong.of(shards.timers().nowNs() + ms * 1_000_000);
     }

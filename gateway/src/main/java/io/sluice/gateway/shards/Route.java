@@ -5,8 +5,8 @@ import it.unimi.dsi.fastutil.longs.Long2ObjectOpenHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a queue group is: shared by all that speak to it from one event loop, so that they follow it to another shard
- * in one moment. <em>Confined to:</em> the loop.
+ * Records which shard stores a queue group. All producers, consumers and requests of one event loop share the group's
+ * route, so they all switch to another shard at the same moment. <em>Confined to:</em> one event loop.
  */
 public final class Route {
     public final long tenantId;
@@ -24,7 +24,10 @@ public final class Route {
         this.shard = shard;
     }
 
-    /** The name of one of its queues, or null. An id keeps its name, so only a miss looks at a newer view. */
+    /**
+     * Returns the name of one of the group's queues, or null. An id never changes its name, so the names are reloaded
+     * from the view only for an unknown id.
+     */
     // The directory replaces the view with each change, so the same object means nothing changed.
     @SuppressWarnings("ReferenceEquality")
     @Nullable
@@ -41,7 +44,7 @@ public final class Route {
         return shard;
     }
 
-    /** Answers whether it was in another one. */
+    /** Sets the group's shard. Returns whether that is a change. */
     public boolean moveTo(int other) {
         boolean moved = shard != other;
         shard = other;

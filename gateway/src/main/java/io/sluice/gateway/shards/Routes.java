@@ -11,10 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue groups that one event loop's clients use or used, and where they are by the directory.
+ * The {@link Route}s to the queue groups that one event loop's clients use or have used. It updates them from the
+ * tenant directory.
  *
- * <p>A route outlives sessions, since what they leave behind may still have to be said to the group.
- * <em>Confined to:</em> the loop.
+ * <p>A route outlives sessions, because the last commands of an ended session may still have to reach the group.
+ * <em>Confined to:</em> one event loop.
  */
 public final class Routes {
     private final Directory directory;
@@ -26,12 +27,16 @@ public final class Routes {
         this.retransmissions = retransmissions;
     }
 
-    /** @param shard where it is, unless that is known here already */
+    /**
+     * Returns the group's route, and creates it if needed.
+     *
+     * @param shard the shard for a new route; an existing route keeps its own
+     */
     public Route of(long tenantId, String group, long groupId, int shard) {
         return byGroup.computeIfAbsent(groupId, id -> new Route(tenantId, group, id, shard));
     }
 
-    /** Null where the tenant has no such group. */
+    /** Returns the route to the group with this id, or null if the tenant has no such group. */
     public @Nullable Route find(long tenantId, long groupId) {
         Route known = byGroup.get(groupId);
         if (known != null) {
@@ -47,7 +52,10 @@ public final class Routes {
         return null;
     }
 
-    /** Null where the group or the queue is known to be gone; empty for a temporary queue. */
+    /**
+     * Returns the name of a queue. Returns null if the group or the queue no longer exists, and an empty text for a
+     * temporary queue.
+     */
     public @Nullable String queueName(Route route, long queueId) {
         TenantView view = directory.tenant(route.tenantId);
         GroupView group = view == null ? null : view.groups().get(route.group);
@@ -56,7 +64,10 @@ public final class Routes {
                 : LocalQueueIds.isLocal(queueId) ? "" : route.queueName(queueId, group);
     }
 
-    /** Follows groups that moved: what was asked of the old shard and has no answer is asked of the new one. */
+    /**
+     * Updates a tenant's routes, and removes those of deleted groups. If a group has moved, its commands without a
+     * response are retransmitted to the new shard.
+     */
     void changed(TenantChange change) {
         boolean deleted = change instanceof TenantChange.Deleted;
         TenantView view = deleted ? null : directory.tenant(change.tenantId());

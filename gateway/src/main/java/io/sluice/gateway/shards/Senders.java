@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Numbers the producers and consumers of one event loop and brings them what the shards say. A number is never used
- * again in this boot.
+ * Assigns sender numbers to the producers, consumers and requests of one event loop, and dispatches the shards' events
+ * by these numbers. A number is not reused until the node restarts.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -23,22 +23,29 @@ public final class Senders {
     private final LongSupplier secretNumbers;
     private long last;
 
-    /** @param secretNumbers random ones, positive and large, so that none comes twice in a boot */
+    /**
+     * @param secretNumbers supplies random numbers that are positive and large, so that none repeats before a restart
+     */
     Senders(LongSupplier secretNumbers) {
         this.secretNumbers = secretNumbers;
     }
 
+    /** Registers a receiver of events under the next number, and returns that number. */
     public long add(Consumer<ShardEvent> sender) {
         byNumber.put(++last, sender);
         return last;
     }
 
-    /** Under a number that cannot be guessed. */
+    /** Registers a receiver of events under a number that cannot be guessed, and returns that number. */
     public long addSecretly(Consumer<ShardEvent> sender) {
         return addSecretly(sender, 0);
     }
 
-    /** @param wanted taken if it is not 0, and free */
+    /**
+     * Like {@link #addSecretly(Consumer)}, but prefers a given number.
+     *
+     * @param wanted the number to use if it is not 0 and not in use
+     */
     public long addSecretly(Consumer<ShardEvent> sender, long wanted) {
         long number = wanted == 0 ? secretNumbers.getAsLong() : wanted;
         while (byNumber.containsKey(number)) {
@@ -48,14 +55,20 @@ public final class Senders {
         return number;
     }
 
-    /** The same for a connection that takes replies. @param asker returns false if it has no room for one */
+    /**
+     * Registers a connection that receives replies, under a number that cannot be guessed.
+     *
+     * @param asker receives each reply, and returns false if it has no memory for it
+     */
     public long addAsker(Predicate<ShardEvent.Delivered> asker) {
         long number = addSecretly(event -> {});
         askers.put(number, asker);
         return number;
     }
 
-    /** Returns false if the asking connection is here, and has not taken the reply. */
+    /**
+     * Passes a reply to its connection. Returns false only if that connection exists and has not accepted the reply.
+     */
     boolean offerReply(ShardEvent.Delivered reply) {
         Predicate<ShardEvent.Delivered> asker = askers.get(reply.sender());
         try {
@@ -66,7 +79,7 @@ public final class Senders {
         }
     }
 
-    /** Someone else takes what the number is told from now on. */
+    /** Replaces the receiver of the events for this number. */
     void replace(long number, Consumer<ShardEvent> sender) {
         byNumber.put(number, sender);
     }
@@ -80,7 +93,7 @@ public final class Senders {
         return byNumber.size();
     }
 
-    /** Events for a sender that is gone are dropped. */
+    /** Passes each event to the receiver for its sender number. Events for a removed number are dropped. */
     void dispatch(List<ShardEvent> events) {
         for (ShardEvent event : events) {
             Consumer<ShardEvent> sender = byNumber.get(event.sender());
@@ -90,7 +103,7 @@ public final class Senders {
         }
     }
 
-    /** A bug in the service of one connection must not reach the others. */
+    /** Passes one event on, and catches exceptions, so that a bug in one connection does not affect the others. */
     private static void dispatchOne(Consumer<ShardEvent> sender, ShardEvent event) {
         try {
             sender.accept(event);

@@ -19,10 +19,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway's side of one session state: claims it, brings its changes to the log in order, and leaves it.
+ * The gateway's side of one session state. It claims the session state, sends its changes to the log in order, and
+ * finally gives up the claim.
  *
- * <p><em>Invariants:</em> one change is under way at a time; those that wait for it are merged. Whatever happens after
- * the claim was sent, the shard hears at last that the connection has left. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> one change is in flight at a time, and the changes that wait for it are merged. Once the
+ * claim has been sent, the shard is eventually notified that the connection has left, whatever happens. <em>Confined
+ * to:</em> one event loop.
  */
 public final class SessionStateLink implements ConsumerProbe.Target {
     private final ShardLink shards;
@@ -37,11 +39,11 @@ public final class SessionStateLink implements ConsumerProbe.Target {
     private boolean changing;
     private boolean leaving;
 
-    /** The connection. It hears nothing after {@link #ended}. */
+    /** The connection that claims the session state. It gets no calls after {@link #ended}. */
     public interface Owner {
         void claimed(ShardEvent.Claimed claimed);
 
-        /** The claim was refused, or the session state is lost. */
+        /** Called when the claim was refused, or the session state is lost. */
         void ended(Refusal why);
     }
 
@@ -53,7 +55,10 @@ public final class SessionStateLink implements ConsumerProbe.Target {
         this.owner = owner;
     }
 
-    /** The number by which commands name the session state; 0 before it is claimed, and once it is being left. */
+    /**
+     * Returns the number by which commands name the session state; 0 before the claim succeeds, and once it is given
+     * up.
+     */
     public long sender() {
         return claimed && !leaving ? sender : 0;
     }
@@ -67,7 +72,7 @@ public final class SessionStateLink implements ConsumerProbe.Target {
             claiming = ShardCall.start(shards, route, claim, ShardCall.FOR_A_WHILE, this::answered);
             sender = claiming.sender();
             if (claim.willCount() > 0) {
-                // A shard that has given this gateway up has published the will. A repeat would store it again.
+                // A shard that considers this gateway lost has published the will. A later repeat would store it again.
                 claiming.repeatOnlyFor(shards.gatewayLostMs());
             }
         }
@@ -94,18 +99,24 @@ public final class SessionStateLink implements ConsumerProbe.Target {
         }
     }
 
-    /** Ends it from this side, and tells the owner. */
+    /**
+     * Gives up the claim without publishing the will, drops the waiting changes, and reports the reason to the owner.
+     */
     public void lose(ErrorCode code, String message) {
         Owner told = owner;
         if (told != null) {
             waiting.clear();
-            // A repeat of the claim may still be applied. Its will would be a second one.
+            // A retransmitted claim may still be applied, and would cause a second will.
             end(true);
             told.ended(Refusal.of(code, message));
         }
     }
 
-    /** The connection has ended. Its changes are still applied. See {@link ChangeSessionStateCommand#returnMs}. */
+    /**
+     * Gives up the claim, because the connection has ended. Its waiting changes are still applied.
+     *
+     * @param clientReturnMs see {@link ChangeSessionStateCommand#returnMs}
+     */
     public void close(int clientReturnMs) {
         returnMs = clientReturnMs;
         end(false);
@@ -128,14 +139,16 @@ public final class SessionStateLink implements ConsumerProbe.Target {
         shards.senders().remove(sender);
     }
 
-    /** Its entries must be within {@link PresenceState#MAX_BYTES}, by {@link #sizeBytes}. */
+    /**
+     * Sends a change after the earlier ones. Its {@link #sizeBytes} must not exceed {@link PresenceState#MAX_BYTES}.
+     */
     public void change(SessionStateChange change, Promise<Void> done) {
         leaving |= change.leave();
         waiting.add(new Waiting(change, done));
         sendNext();
     }
 
-    /** Of its entries; a removal counts as an entry of one byte. */
+    /** Returns the size of the change's entries. A removal counts as an entry with a value of one byte. */
     public static long sizeBytes(SessionStateChange change) {
         return change.state().entrySet().stream()
                 .mapToLong(entry -> PresenceState.entryBytes(
@@ -153,7 +166,8 @@ public final class SessionStateLink implements ConsumerProbe.Target {
         boolean leave = false;
         long expiryMs = ChangePresence.SAME_EXPIRY;
         long bytes = 0;
-        // Filters may be refused for lack of room, and must not take the steps of QoS 2 along.
+        // New filters may be refused for lack of capacity. So they are not merged with other changes, such as the steps
+        // of QoS 2, which would be refused with them.
         boolean subscribes = SessionEntries.subscribes(waiting.element().change.state());
         while (!waiting.isEmpty()
                 && SessionEntries.subscribes(waiting.element().change.state()) == subscribes

@@ -12,32 +12,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers what a consumer says about its messages into one SETTLE a turn, and keeps each until the shard has applied
- * it.
+ * Batches a consumer's settlements into one SETTLE command for each turn, and keeps each command until the shard has
+ * applied it.
  *
- * <p>Terms: a <em>frame</em> is one ACK or NACK of the client, numbered 1, 2, 3 … per handle; a SETTLE covers a number
- * of them. With {@link #MAX_IN_FLIGHT} commands under way settlements gather on, so that what is kept stays bounded by
- * what is checked out.
+ * <p>A <em>frame</em> is one ACK or NACK of the client. Each consumer's frames are numbered from 1, and a SETTLE covers
+ * one or more of them. While {@link #MAX_IN_FLIGHT} commands are in flight, further settlements are collected. So the
+ * memory is limited by the number of checked-out messages.
  *
- * <p>Other tenants wait while the shard applies a SETTLE, for a few microseconds a run. So a SETTLE ends at the first
- * frame with which it names about {@link #MAX_RUNS}, by the length of the last runs. That is an estimate, which a
- * client can evade. <em>Confined to:</em> one event loop.
+ * <p>Other tenants wait while the shard applies a SETTLE, which takes a few microseconds for each run. So a SETTLE ends
+ * at the first frame with which it covers about {@link #MAX_RUNS} runs. That number is estimated from the length of the
+ * recently delivered runs, so a client can exceed it. <em>Confined to:</em> one event loop.
  */
 public final class SettleBatcher {
     static final int MAX_RUNS = 128;
 
     private static final int MAX_IN_FLIGHT = 8;
 
-    /** The last delivery makes one in so many parts of the average. */
+    /** The latest delivery has a weight of one in this many in the moving average of the run length. */
     private static final int AVERAGED_RUNS = 16;
 
-    /** Where commands go, and what names the consumer in them. */
+    /** Addresses and sends the consumer's commands. */
     public interface Target {
         ShardCommand command(SettleCommand settle);
 
         void send(ShardCommand command);
 
-        /** Whether acks may wait for other commands while the consumer has so many whose effect it does not see yet. */
+        /**
+         * Returns whether acks may wait to share a log write with other commands, while this many acks of the consumer
+         * are not applied yet.
+         */
         boolean mayWait(long unappliedAcks);
     }
 
@@ -75,27 +78,27 @@ public final class SettleBatcher {
         return epoch;
     }
 
-    /** Settlements that wait for a command. */
+    /** Returns the number of settlements that have not been sent yet. */
     public int gatheredCount() {
         return gatheredCount;
     }
 
-    /** Number of the last frame that is complete. */
+    /** Returns the number of the last complete frame. */
     public long frames() {
         return frames;
     }
 
-    /** Number of the last frame of the client that is applied. */
+    /** Returns the number of the last frame that the shard has applied. */
     public long appliedFrames() {
         return appliedFrames;
     }
 
-    /** Messages that the client has settled and the shard has not. */
+    /** Returns the number of messages whose settlement the shard has not applied yet. */
     public long openTags() {
         return openTags;
     }
 
-    /** Whether the client has settled that tag, and the shard is not known to have applied it. */
+    /** Returns whether the client has settled this tag, and the shard has not confirmed that yet. */
     public boolean isSettling(long tag) {
         return covers(gathered, tag)
                 || unsent.stream().anyMatch(batch -> covers(batch.settlements, tag))
@@ -110,12 +113,12 @@ public final class SettleBatcher {
         return gatheredCount == 0 && pending.isEmpty();
     }
 
-    /** Whether a command has no answer yet. */
+    /** Returns whether any command has no response yet. */
     public boolean awaitsAnswer() {
         return !pending.isEmpty();
     }
 
-    /** The consumer was delivered a run of so many messages. */
+    /** Records that a run of this many messages was delivered to the consumer. */
     public void delivered(int count) {
         tagsPerRun += (count - tagsPerRun) / AVERAGED_RUNS;
     }
@@ -161,7 +164,7 @@ public final class SettleBatcher {
         gatheredCount++;
     }
 
-    /** Adds to the frame what the client of a part was sent; see {@link SettleCommand#sent}. */
+    /** Adds to the current frame the tags that a merged consumer's client was sent; see {@link SettleCommand#sent}. */
     public void addSent(List<ClientTags> sent) {
         if (gatheredSent != null && gatheredSent.isEmpty() != sent.isEmpty()) {
             // An empty list reports progress, so it cannot share a command with tags.
@@ -174,7 +177,7 @@ public final class SettleBatcher {
         gatheredSent.addAll(sent);
     }
 
-    /** Sends what gathered, unless enough is under way. */
+    /** Sends the collected settlements, as far as the limit of commands in flight allows. */
     public void flush() {
         while (gatheredCount > 0 && pending.size() < MAX_IN_FLIGHT) {
             sendNext(true);
@@ -182,12 +185,12 @@ public final class SettleBatcher {
         behind = gatheredCount > 0;
     }
 
-    /** Whether the last {@link #flush} has left settlements, because too many commands had no response. */
+    /** Returns whether the last {@link #flush} left settlements unsent, because too many commands had no response. */
     public boolean isBehind() {
         return behind;
     }
 
-    /** Sends what gathered in any case: the consumer leaves. */
+    /** Sends all collected settlements regardless of that limit, because the consumer is closing. */
     public void flushAll() {
         while (gatheredCount > 0) {
             sendNext(false);
@@ -218,7 +221,7 @@ public final class SettleBatcher {
         return true;
     }
 
-    /** The shard has applied the client's frames up to this one; answers whether that was news. */
+    /** Records that the shard has applied the frames up to this one. Returns whether that completed any command. */
     public boolean settled(long lastFrame) {
         boolean news = false;
         for (Pending head = pending.peekFirst();
@@ -233,7 +236,7 @@ public final class SettleBatcher {
         return news;
     }
 
-    /** Sends again what is not known to be applied; the machine ignores what it has. */
+    /** Retransmits the commands that have no response. The machine ignores those that it has already applied. */
     public void resend() {
         pending.forEach(each -> target.send(each.command));
     }

@@ -7,13 +7,13 @@ import io.sluice.queuegroups.api.command.Payload;
 import java.util.function.Consumer;
 
 /**
- * One command that has one answer. It is sent again while the shard is unavailable or silent, so the machine must take
- * a repeat without harm.
+ * Sends one command, and passes its single response to a callback. The command is retransmitted while the shard is
+ * unavailable or does not respond, so it must be idempotent.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 public final class ShardCall {
-    /** Repeats that take half a minute. */
+    /** A number of retransmissions that takes half a minute. */
     public static final int FOR_A_WHILE = 5;
 
     public static final int UNTIL_ANSWERED = Integer.MAX_VALUE;
@@ -26,7 +26,8 @@ public final class ShardCall {
     /**
      * Sends the command.
      *
-     * @param response told once; of a {@code Failed} with {@code UNAVAILABLE} after the last repeat
+     * @param response is called once. After the last retransmission, it receives a {@code Failed} with
+     *     {@code UNAVAILABLE}
      */
     public static ShardCall start(
             ShardLink shards, Route route, Payload payload, int maxRepeats, Consumer<ShardEvent> response) {
@@ -50,7 +51,7 @@ public final class ShardCall {
         request.repeatOnlyFor(ms);
     }
 
-    /** Stops the repeats. The command may be applied nevertheless. */
+    /** Stops the retransmissions. The shard may still apply the command. */
     public void cancel() {
         request.end();
     }

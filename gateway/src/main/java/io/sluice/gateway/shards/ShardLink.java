@@ -20,10 +20,10 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * One event loop's way to the shards: it sends commands, brings events to the producers and consumers that they are
- * for, and retransmits what gets no answer.
+ * Connects one event loop to the shards. It sends commands, dispatches events to their producers and consumers, and
+ * retransmits commands that get no response.
  *
- * <p><em>Confined to:</em> the event loop.
+ * <p><em>Confined to:</em> one event loop.
  */
 public final class ShardLink {
     private final ShardRouter router;
@@ -39,9 +39,9 @@ public final class ShardLink {
     private IntConsumer memoryLost = shard -> {};
 
     /**
-     * Call it on the loop.
+     * Opens the event loop's port to the shards. Call it on that event loop.
      *
-     * @param index of the loop on this node
+     * @param index the index of the event loop on this node
      * @param secretNumbers see {@link Senders}
      */
     public ShardLink(ShardRouter router, int index, Directory directory, Timers timers, LongSupplier secretNumbers) {
@@ -80,12 +80,18 @@ public final class ShardLink {
         consumerProbe.sweep();
     }
 
-    /** @param listener told of a memory shard that has forgotten its messages, producers and consumers */
+    /**
+     * Sets the listener that receives the number of an in-memory shard that has lost its messages, producers and
+     * consumers.
+     */
     public void whenMemoryLost(IntConsumer listener) {
         memoryLost = listener;
     }
 
-    /** Sends a reply to a connection of any loop. Returns false if too many are on their way there. */
+    /**
+     * Sends a reply to a connection on any event loop. Returns false if too many replies to that event loop are in
+     * flight.
+     */
     public boolean reply(long toOrigin, long tenantId, ShardEvent.Delivered reply, Consumer<ReplyOutcome> ended) {
         if (toOrigin != origin().pack()) {
             return port.reply(toOrigin, tenantId, reply, ended);
@@ -94,7 +100,7 @@ public final class ShardLink {
         return true;
     }
 
-    /** The command of a sender of this loop to a queue group. */
+    /** Builds the command from a sender of this event loop to a queue group. */
     public ShardCommand command(Route route, long sender, Payload payload) {
         return payload.from(route.tenantId, route.groupId, origin().pack(), sender);
     }
@@ -107,7 +113,7 @@ public final class ShardLink {
         port.ask(shard, List.of(ask));
     }
 
-    /** What the directory says of a tenant: its groups may be in other shards now. */
+    /** Updates the routes after a change of a tenant, whose queue groups may have moved to other shards. */
     public void changed(TenantChange change) {
         routes.changed(change);
     }
@@ -116,23 +122,23 @@ public final class ShardLink {
         return sharing.getOrDefault(shard, Sharing.UNKNOWN);
     }
 
-    /** Of this loop, as commands name it. */
+    /** Returns the origin by which commands identify this event loop. */
     public Origin origin() {
         return port.origin();
     }
 
-    /** A name for a producer that its client gave none; it is never used again. */
+    /** Returns a unique name for a producer that its client did not name. */
     public String anonymousProducer(long sender) {
         Origin origin = origin();
         return OpenProducerCommand.ANONYMOUS + origin.node() + "." + origin.boot() + "." + origin.loop() + "." + sender;
     }
 
-    /** Returns the silence after which the shards give this gateway up. */
+    /** Returns the time without contact after which the shards consider this gateway lost. */
     int gatewayLostMs() {
         return router.gatewayLostMs();
     }
 
-    /** Returns a number that changes whenever the shard may have given this gateway up. */
+    /** Returns a number that changes whenever the shard may have considered this gateway lost. */
     public int lapseCount(int shard) {
         return lapses.count(shard);
     }

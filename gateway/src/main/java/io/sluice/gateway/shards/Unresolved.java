@@ -7,16 +7,22 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer's commands without an outcome, in the order of their sequences, kept so that they can be sent again.
+ * A producer's commands that have no response yet, in the order of their sequence numbers. They are kept for
+ * retransmission.
  *
- * <p><em>Invariants:</em> the first entry has {@code resolvedSequence + 1}. Sequences between two entries had their
- * outcome before.
+ * <p><em>Invariants:</em> the first entry contains {@code resolvedSequence + 1}. Sequence numbers between two entries
+ * already had their outcome.
  */
 final class Unresolved {
-    /** What a command takes beside its bytes. */
+    /** The heap that a command uses in addition to its bytes. */
     private static final long OVERHEAD_BYTES = 256;
 
-    /** @param cost what these sequences used of the client's credit @param retryAfterMs told with a reject */
+    /**
+     * One command and its range of sequence numbers.
+     *
+     * @param cost the publish credit that these sequence numbers use
+     * @param retryAfterMs the retry time that the client gets with a rejection
+     */
     record Entry(long first, long last, long cost, int retryAfterMs, ShardCommand command) {
         long heldBytes() {
             return OVERHEAD_BYTES + command.sizeBytes();
@@ -39,7 +45,7 @@ final class Unresolved {
         return entries.isEmpty();
     }
 
-    /** Memory that the commands take. */
+    /** Returns the memory that the commands use. */
     long heldBytes() {
         return heldBytes;
     }
@@ -57,7 +63,10 @@ final class Unresolved {
         return entries.peekFirst();
     }
 
-    /** Everything up to {@code sequence} is answered. Returns the sum of what the entries that leave give back. */
+    /**
+     * Removes the entries that end at or before {@code sequence}, because the shard has responded to them. Returns the
+     * sum of {@code freedCost} for these entries.
+     */
     long resolve(long sequence, ToLongFunction<Entry> freedCost) {
         resolvedSequence = sequence;
         long cost = 0;

@@ -1,4 +1,8 @@
-/** The link to the shards: commands out, events in, and retransmission of what gets no answer. */
+/**
+ * Connects the gateway to the shards. It sends commands, dispatches the shards' events, and retransmits commands that
+ * get no response. {@code ShardLink} is the entry class. {@code ProducerLog} is on the path of each publish, and
+ * {@code SettleBatcher} on the path of each ack.
+ */
 @NullMarked
 package io.sluice.gateway.shards;
 

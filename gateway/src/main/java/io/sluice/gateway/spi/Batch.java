@@ -11,14 +11,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link ClientProducer} appends at once.
+ * The messages and settlements that a {@link ClientProducer} appends in one call.
  *
- * @param flags as {@link Publish} defines them
- * @param receipts of pulled messages that are acked with it
- * @param messages of all sections in wire form; they must not change any more
- * @param settlements of pushed deliveries, only in a transaction
- * @param stamp makes it one atomic batch for one stream, whose confirm has an offset
- * @param link makes it one atomic batch of a link between tenants, which moves the cursor of that link
+ * @param flags the flags that {@link Publish} defines
+ * @param firstSequence the sequence number of the first message
+ * @param sections the destinations; each section covers the next messages of the buffer
+ * @param receipts the receipts of pulled messages that are acked atomically with the batch
+ * @param messages the messages of all sections in wire form; the caller must not modify them afterwards
+ * @param settlements the settlements of pushed deliveries; only a transaction has any
+ * @param stamp if set, the batch is atomic and goes to one stream, and its confirm has an offset
+ * @param link if set, the batch is atomic, belongs to a link between tenants, and advances that link's cursor
  */
 public record Batch(
         int flags,
@@ -29,7 +31,7 @@ public record Batch(
         List<TagSettlement> settlements,
         @Nullable Stamp stamp,
         @Nullable LinkStep link) {
-    /** One of a client. */
+    /** Creates a batch that does not belong to a link between tenants. */
     public Batch(
             int flags,
             long firstSequence,
@@ -41,12 +43,12 @@ public record Batch(
         this(flags, firstSequence, sections, receipts, messages, settlements, stamp, null);
     }
 
-    /** One that only publishes. */
+    /** Creates a batch that only publishes messages. */
     public Batch(int flags, long firstSequence, List<Section> sections, ByteBuffer messages) {
         this(flags, firstSequence, sections, List.of(), messages, List.of(), null);
     }
 
-    /** What messages use of the credit. A transaction without any counts as one empty message. */
+    /** Returns how much publish credit these messages use. A transaction without messages costs one empty message. */
     public static long cost(long bytes, int count) {
         return bytes + (long) PublishCredit.MESSAGE_COST * Math.max(1, count);
     }
@@ -55,12 +57,15 @@ public record Batch(
         return cost(messages.remaining(), count());
     }
 
-    /** The same with another buffer of as many bytes. */
+    /** Returns a copy of this batch whose messages are in another buffer of the same size. */
     public Batch withMessages(ByteBuffer others) {
         return new Batch(flags, firstSequence, sections, receipts, others, settlements, stamp, link);
     }
 
-    /** Whether it has waited for the {@link BatchThrottle}, so that neither credit nor a rate may refuse it. */
+    /**
+     * Returns whether the batch has already waited for the {@link BatchThrottle}. Such a batch must not be refused for
+     * lack of credit or for a rate limit.
+     */
     public boolean passedThrottle() {
         return stamp != null || link != null;
     }
@@ -73,11 +78,12 @@ public record Batch(
         return count;
     }
 
+    /** Returns how many sequence numbers the batch uses: one for a transaction, otherwise one for each message. */
     public int sequenceCount() {
         return isTransaction() ? 1 : count();
     }
 
-    /** Whether its sections name exchanges. */
+    /** Returns whether the batch's sections name exchanges instead of queues. */
     public boolean isRouted() {
         return !sections.isEmpty() && sections.get(0).routing() != null;
     }

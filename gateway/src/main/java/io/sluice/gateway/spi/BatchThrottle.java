@@ -5,37 +5,42 @@ import io.sluice.tenantmanager.api.PublishDebt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All publish rates of one client, for batches that cannot be divided. A small batch takes its turn among the tenant's
- * publishers. A large one is stored on credit, and the tenant's next large one waits for that debt.
- * <em>Confined to:</em> the client's event loop.
+ * Applies all publish rate limits of one client to batches that cannot be divided.
+ *
+ * <p>A small batch waits in rotation with the tenant's other publishers. A large batch is stored on credit, which puts
+ * the tenant into <em>debt</em>. The tenant's next large batch waits until the rate has paid that debt. <em>Confined
+ * to:</em> the connection's event loop.
  */
 public interface BatchThrottle {
-    /** Whether a batch must wait; then {@code retry} is called in its turn. If not, it must be appended at once. */
+    /**
+     * Returns whether a batch must wait. If so, {@code retry} runs when the batch should be offered again. If not, the
+     * caller must append the batch at once.
+     */
     boolean throttlesBatch(QueueAddress queue, Claim claim, int count, long bytes, Runnable retry);
 
-    /** For how long a further request like that one would wait at least. */
+    /** Returns the minimum time for which a further request with this queue and claim would wait. */
     long batchWaitMs(QueueAddress queue, Claim claim);
 
     /** Returns how large a batch may be that keeps the pauses of the queue's limit rules short. */
     ClientConnection.BatchLimit ruleStep(QueueAddress queue);
 
-    /** How the batches of one request stand with the rates. */
+    /** The throttling state that all batches of one request share. */
     final class Claim {
-        /** Set by the adapter. */
+        /** The adapter sets this field. */
         public Urgency urgency = Urgency.NONE;
 
-        /** Whether one of the batches went on credit. The others then follow it. */
+        /** Whether one of the request's batches was stored on credit. The others are then admitted too. */
         public boolean borrowed;
 
-        /** The debt that the request met when it first needed credit. */
+        /** The tenant's debt at the time when the request first needed credit. */
         public PublishDebt.@Nullable Mark met;
 
-        /** What a wait would cost the client. It chooses the bound of the tenant's debt, in ms of its rate. */
+        /** How much a wait would harm the client. It determines the tenant's maximum debt, in ms of its rate. */
         public enum Urgency {
             NONE(10_000),
-            /** The client is about to give up, and would lose records by a refusal. */
+            /** The client is about to time out, and a refusal would make it lose records. */
             OVERDUE(60_000),
-            /** The node stops, and takes no further requests. */
+            /** The node is stopping, and accepts no further requests. */
             LAST(Long.MAX_VALUE);
 
             public final long maxDebtMs;

@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One publish of a client that knows no credit.
+ * One publish of a client whose protocol has no publish credit. The gateway buffers it until its producer has credit.
  *
- * @param id what the protocol calls it, or null
- * @param target where it goes, as a section without messages
- * @param sequence given by the client, 0 where it gave none
- * @param flags of its {@link Batch}
- * @param receipts of pulled messages that are acked with it
- * @param message in wire form
- * @param transaction if set, {@code message} has the messages of all its sections, and {@code target} is not used
+ * @param id the protocol's own object for this publish, or null
+ * @param target the destination, as a section without messages
+ * @param sequence the sequence number that the client gave it, or 0
+ * @param flags the flags of its {@link Batch}
+ * @param receipts the receipts of pulled messages that are acked atomically with it
+ * @param message the message in wire form
+ * @param transaction if set, {@code message} contains the messages of all its sections, and {@code target} is not used
  */
 public record BufferedPublish(
         @Nullable Object id,
@@ -28,25 +28,32 @@ public record BufferedPublish(
         @Nullable Parts transaction) {
     private static final int OVERHEAD_BYTES = 128;
 
-    /** What a {@link Publish#TRANSACTION} has beyond a publish. */
+    /** The sections and settlements of a {@link Publish#TRANSACTION}. */
     public record Parts(List<Publish.Section> sections, List<TagSettlement> settlements) {}
 
-    /** One for a queue of the group. @param reject whether it is rejected rather than held back over a rate */
+    /**
+     * Creates a publish to a queue of the producer's queue group.
+     *
+     * @param reject whether it is rejected instead of throttled when it exceeds a rate limit
+     */
     public BufferedPublish(@Nullable Object id, String queue, long sequence, boolean reject, ByteBuffer message) {
         this(id, to(queue), sequence, reject ? Publish.REJECT_OVER_RATE : 0, List.of(), message, null);
     }
 
-    /** A queue as a target. */
+    /** Returns the target that stands for this queue. */
     public static Publish.Section to(String queue) {
         return new Publish.Section(queue, 0, 0);
     }
 
-    /** One message that waits for credit. */
+    /** Creates a publish of one message, without a sequence number or receipts. */
     public static BufferedPublish of(@Nullable Object id, Publish.Section target, int flags, ByteBuffer message) {
         return new BufferedPublish(id, target, 0, flags, List.of(), message, null);
     }
 
-    /** Publishes, acks and settlements that take effect together or not at all; they have one outcome. */
+    /**
+     * Combines publishes, acks and settlements into a transaction. They take effect together or not at all, and have
+     * one outcome.
+     */
     public static BufferedPublish atomic(
             @Nullable Object id,
             List<BufferedPublish> publishes,
@@ -56,7 +63,7 @@ public record BufferedPublish(
                 id, to(""), 0, 0, receipts, messagesOf(publishes), new Parts(sectionsOf(publishes), settlements));
     }
 
-    /** Neighbours with the same target share a section. */
+    /** Returns the sections for these publishes. Adjacent publishes with the same target share a section. */
     public static List<Publish.Section> sectionsOf(List<BufferedPublish> publishes) {
         List<Publish.Section> sections = new ArrayList<>();
         int count = 0;
@@ -74,7 +81,7 @@ public record BufferedPublish(
         return sections;
     }
 
-    /** The messages of the publishes in one buffer. */
+    /** Returns the messages of the publishes in one buffer. */
     public static ByteBuffer messagesOf(List<BufferedPublish> publishes) {
         if (publishes.size() == 1) {
             return publishes.get(0).message;
@@ -93,7 +100,7 @@ public record BufferedPublish(
         return target.queue();
     }
 
-    /** With their counts and sizes. */
+    /** Returns the sections of this publish, with their message counts and sizes. */
     public List<Publish.Section> sections() {
         return transaction == null ? List.of(target.resized(1, bytes())) : transaction.sections;
     }
@@ -106,7 +113,7 @@ public record BufferedPublish(
         return message.remaining();
     }
 
-    /** What it takes while it waits. */
+    /** Returns the memory that this publish uses while it is buffered. */
     public int bufferedBytes() {
         int parts = transaction == null ? 0 : transaction.sections.size() + transaction.settlements.size();
         return OVERHEAD_BYTES * (1 + parts)
@@ -116,7 +123,7 @@ public record BufferedPublish(
                         : receipts.stream().mapToInt(each -> each.length).sum());
     }
 
-    /** What it uses of the publish credit. */
+    /** Returns how much publish credit this publish uses. */
     public long cost() {
         int count = transaction == null
                 ? 1

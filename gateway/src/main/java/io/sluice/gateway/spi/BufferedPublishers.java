@@ -4,19 +4,19 @@ import io.sluice.protocol.QueueAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes for one client whose protocol knows no publish credit.
+ * Publishes for one client whose protocol has no publish credit.
  *
- * <p>It opens a producer for each queue group when the client first publishes there, keeps to its credit, and holds
- * what may not go yet, in order. Beyond its {@link Bounds} a publish is rejected with a time to try again.
- * <em>Confined to:</em> the connection's event loop.
+ * <p>It opens a producer for each queue group when the client first publishes there. Publishes that exceed the
+ * producer's credit are buffered in order. When the buffer has reached its {@link Bounds}, a publish is rejected with a
+ * time after which to retry. <em>Confined to:</em> the connection's event loop.
  */
 public interface BufferedPublishers {
     /**
-     * What may wait for credit.
+     * The limits for publishes that wait for credit.
      *
-     * @param bytes of messages; one may always wait, whatever its size
-     * @param ms for how long once the producer is open, 0 for any time; not for clients that name their producers,
-     *     since it leaves gaps
+     * @param bytes their total size; a single publish may always wait, whatever its size
+     * @param ms how long a publish may wait once its producer is open, or 0 for no limit. Use 0 for clients that name
+     *     their producers, because a timeout leaves gaps in the sequence numbers
      */
     public record Bounds(int bytes, int ms) {
         public static Bounds ofBytes(int bytes) {
@@ -24,31 +24,41 @@ public interface BufferedPublishers {
         }
     }
 
-    /** The way back to the client. Those about producers concern protocols whose clients name them. */
+    /**
+     * Receives the outcomes for the client. The methods about producers matter only to protocols whose clients name
+     * their producers.
+     */
     public interface Callbacks {
         void confirmed(BufferedPublish publish);
 
         void rejected(BufferedPublish publish, Refusal refusal);
 
-        /** @param id of the request to open it, or null @param lastSequence highest one that has an outcome */
+        /**
+         * Called when a named producer has been opened.
+         *
+         * @param id the id of the request to open it, or null
+         * @param lastSequence the highest sequence number that has an outcome
+         */
         default void opened(ProducerName producer, @Nullable Object id, long lastSequence) {}
 
-        /** Mandatory messages of a transaction have reached no queue; its confirm follows. */
+        /** Called when mandatory messages of a transaction have reached no queue. The transaction's confirm follows. */
         default void unrouted(BufferedPublish publish, int firstIndex, int count) {}
 
-        /** A {@link BatchSender} became full, or has room again. It must not publish during this call. */
+        /** Called when a {@link BatchSender} becomes full, or stops being full. The callback must not publish. */
         default void full(boolean full) {}
 
-        /** A request to open a producer was refused. */
+        /** Called when a request to open a producer was refused. */
         default void refused(@Nullable Object id, Refusal refusal) {}
 
-        /** The node closed the producer. */
+        /** Called when the node has closed a named producer. */
         default void closed(ProducerName producer, Refusal why) {}
     }
 
     /**
-     * @param name that the client gave it, or empty
-     * @param chosen whether the gateway chose this partition for publishes to a plain name
+     * Identifies one of the client's producers.
+     *
+     * @param name the name that the client gave the producer, or empty
+     * @param chosen whether the gateway chose this partition's group, for publishes to a queue's plain name
      */
     record ProducerName(String group, String name, boolean chosen) {
         public ProducerName(String group, String name) {
@@ -60,25 +70,33 @@ public interface BufferedPublishers {
         }
     }
 
-    /** @param producerName empty for none */
+    /**
+     * Publishes to a queue.
+     *
+     * @param producerName empty for an anonymous producer
+     */
     default void publish(QueueAddress queue, String producerName, BufferedPublish publish) {
         publish(new ProducerName(queue.group(), producerName), publish);
     }
 
-    /** The same by its producer, for a transaction, which has no queue of its own. */
+    /** Publishes through the given producer. Use it for a transaction, which has no single queue. */
     void publish(ProducerName producer, BufferedPublish publish);
 
     /**
-     * Opens a producer, again if need be: then the client learns where its sequences stand. Returns what is wrong, or
-     * null.
+     * Opens a producer, or reopens it if it is open. {@link Callbacks#opened} then reports its last sequence number.
+     * Returns an error text, or null.
      */
     @Nullable
     String open(ProducerName producer, @Nullable Object id);
 
-    /** Returns what is wrong, or null. */
+    /** Closes a producer after its buffered publishes have been sent. Returns an error text, or null. */
     @Nullable
     String close(ProducerName producer, boolean forget);
 
-    /** Publishes in batches over these producers, without the {@link Bounds}. @param peer is charged for what waits */
+    /**
+     * Creates a sender that publishes in batches through these producers. The {@link Bounds} do not apply to it.
+     *
+     * @param peer the client that is charged for the buffered publishes
+     */
     BatchSender sender(Peer peer, Callbacks responses);
 }

@@ -12,15 +12,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client as the gateway's core sees it, from its login to the end of its socket.
+ * The gateway's side of one client connection, from the login until the socket closes. A protocol calls it to report
+ * what the client does, and to run the client's {@link Operations}. The calls in the other direction go to the
+ * protocol's {@link ClientLink}.
  *
- * <p><em>Confined to:</em> the event loop that it was accepted on.
+ * <p><em>Confined to:</em> the event loop that accepted the connection.
  */
 public interface ClientConnection {
-    /** Its link hears {@link ClientLink#loggedIn}; or, perhaps later, {@link ClientLink#refused}, and is closed. */
+    /**
+     * Logs the client in. On success, the gateway calls {@link ClientLink#loggedIn}. Otherwise it calls
+     * {@link ClientLink#refused}, perhaps after a delay, and closes the link.
+     */
     void open(Login login);
 
-    /** The {@link Login#silenceMs} for a client that wishes for such heartbeats; 0 stands for the node's. */
+    /**
+     * Returns the {@link Login#silenceMs} for a client that requests this heartbeat interval.
+     *
+     * @param heartbeatMs 0 for the node's default
+     */
     int silenceMs(int heartbeatMs);
 
     /**
@@ -31,16 +40,19 @@ public interface ClientConnection {
      */
     boolean expectLargeLogin(int bytes);
 
-    /** Something arrived from the client, whole or not: it is alive. */
+    /** Records that bytes have arrived, even if they are not a whole frame. They show that the client is alive. */
     void received(int bytes);
 
     /**
-     * Runs operations of the client, and does nothing unless it has a session. A bug in them ends only this connection.
-     * A refusal goes to {@link ClientLink#refused}.
+     * Runs a task with the client's operations, or does nothing if the client is not logged in. If the task throws a
+     * {@link Refusal}, that goes to {@link ClientLink#refused}. Any other exception ends only this connection.
      */
     void run(Consumer<Operations> task);
 
-    /** As {@link #run}, but a refusal fails the future. Without a session, that never completes. */
+    /**
+     * Like {@link #run}, but a refusal fails the returned future. If the client is not logged in, the future never
+     * completes.
+     */
     default <T> Future<T> ask(Function<Operations, Future<T>> request) {
         Promise<T> response = Promise.promise();
         run(session -> {
@@ -53,39 +65,52 @@ public interface ClientConnection {
         return response.future();
     }
 
-    /** The client asks whether this node is alive. Its link hears {@link ClientLink#heartbeatDue}, within a rate. */
+    /**
+     * Requests a response to the client's heartbeat. The gateway calls {@link ClientLink#heartbeatDue}, at a limited
+     * rate.
+     */
     void answerHeartbeat();
 
-    /** Ends the session in order, and closes the link. */
+    /** Ends the session in an orderly way, and closes the link. */
     void logOut();
 
     /**
-     * What the client sent is not of its protocol: it is told so and closed. {@code problem} says what is wrong and
-     * where.
+     * Refuses the client with {@code BAD_FRAME} and closes the connection, because its input violates the protocol.
+     *
+     * @param problem says what is wrong, and where
      */
     void broken(String problem);
 
-    /** The client's tenant holds much of the memory that the node lacks: the client is told so and closed. */
+    /**
+     * Refuses the client and closes the connection, because the node is short of memory and the client's tenant uses
+     * much of it.
+     */
     void overloaded();
 
-    /** The client takes data again after {@link Peer#writable()} was false. */
+    /** Reports that the client reads its output again, after {@link Peer#writable()} returned false. */
     void writable();
 
-    /** The client ends the connection as its protocol has it, so no message can be why. {@link #closed()} follows. */
+    /**
+     * Reports that the client is disconnecting in the orderly way of its protocol, so none of its messages is suspected
+     * of having crashed it. Call {@link #closed()} afterwards.
+     */
     void leaving();
 
-    /** The protocol ends the connection for a reason of the node, so queues and subscriptions wait for the client. */
+    /**
+     * Reports that the protocol is ending the connection for a reason of the node. The client's temporary queues and
+     * subscriptions then wait for it to reconnect.
+     */
     void sendingAway();
 
-    /** The socket is gone. */
+    /** Reports that the socket is closed. */
     void closed();
 
-    /** The largest message in wire form that the node and the client's tenant allow now. */
+    /** Returns the size of the largest message in wire form that the node and the client's tenant allow now. */
     int maxMessageBytes();
 
     /**
-     * Counts messages that the protocol has rejected by itself, for the tenant's metrics. The core counts those that it
-     * rejects. Does nothing before the login.
+     * Counts messages that the protocol itself has rejected, for the tenant's metrics. The gateway counts its own
+     * rejections. Does nothing before the login.
      */
     void countRejected(ErrorCode code, int count);
 
@@ -93,49 +118,52 @@ public interface ClientConnection {
     void permitSilence(int silenceMs);
 
     /**
-     * Lets the connection last as long as another secret of the same login: a newer JWT, or the next secret of a
-     * rotated key. Costs an operation. A refusal changes nothing. Only after the login.
+     * Extends the connection's lifetime to that of another secret of the same login: a newer JWT, or the next secret of
+     * a rotated API key. This counts as one operation of the tenant. A refusal changes nothing. Call it only after the
+     * login.
      */
     Verdict renew(String secret);
 
-    /** Until the client's JWT or certificate expires, and at least 1. For a key it is 0. */
+    /**
+     * Returns the time until the client's JWT or certificate expires, which is at least 1. Returns 0 for an API key.
+     */
     long loginLeftMs();
 
-    /** The identity of the client; null before its login. */
+    /** Returns the identity of the client, or null before its login. */
     @Nullable
     Principal principal();
 
-    /** The tenant as this node knows it now; null unless the client is logged in. */
+    /** Returns this node's current view of the client's tenant, or null unless the client is logged in. */
     @Nullable
     TenantView tenant();
 
-    /** Null while the client has no session, or its tenant has no such rates. */
+    /** Returns the client's limit rules for publishing, or null if it is not logged in or its tenant has none. */
     @Nullable
     PublishRules publishRules();
 
-    /** Null while the client has no session. */
+    /** Returns the throttle for the client's indivisible batches, or null if the client is not logged in. */
     @Nullable
     BatchThrottle batchThrottle();
 
-    /** How long an operation that begins now waits for the tenant's rate; 0 without a session. */
+    /** Returns how long an operation that begins now would wait for the tenant's rate limit; 0 before the login. */
     long operationsPauseMs();
 
-    /** Only after the login. */
+    /** Returns the client's reader of streams. Call it only after the login. */
     StreamReader streams();
 
-    /** How long ago this node last held back the client's publishes or input; 0 if it does so now. */
+    /** Returns the time since this node last delayed the client's publishes or input, or 0 if it does so now. */
     long msSinceHeldBack();
 
-    /** Empty once that consumer has ended. */
+    /** Returns the control of the consumer with this handle, or empty if that consumer has ended. */
     Optional<ConsumerControl> consumer(int handle);
 
     /**
-     * For {@link io.sluice.protocol.frame.Publish.Section#presence}, with any producer of this event loop. It is 0 if
-     * the client has no session state in the group.
+     * Returns the number of the client's session state in the queue group, or 0 if it has none there. Any producer of
+     * this event loop can use the number as {@link io.sluice.protocol.frame.Publish.Section#presence}.
      */
     long sessionStateIn(String group);
 
-    /** The size of a batch. Its first message may exceed the bytes. */
+    /** The maximum size of a batch, in messages and bytes. The first message alone may exceed the bytes. */
     record BatchLimit(long count, long bytes) {
         public BatchLimit within(BatchLimit other) {
             return new BatchLimit(Math.min(count, other.count), Math.min(bytes, other.bytes));
@@ -143,24 +171,33 @@ public interface ClientConnection {
     }
 
     /**
-     * What can be published now without a refusal for a rate; a count of 0 means to wait. Credit does not promise that,
-     * since credit that was not used at once has no tokens behind it.
+     * Returns how much can be published now without a refusal for a rate limit. A count of 0 means that the caller must
+     * wait. Publish credit alone does not guarantee this, because credit that was not used at once is no longer backed
+     * by tokens.
      */
     BatchLimit batchLimit();
 
     /**
-     * Where a growing prefetch starts that the client did not ask for: at {@link LinkTraits#usualPrefetch}, or lower
-     * if the tenant's whole quota is less.
+     * Returns the initial size of a growing prefetch, for a client that requested no prefetch. That is
+     * {@link LinkTraits#usualPrefetch}, or the tenant's whole quota if that is smaller.
      */
     int firstPrefetch();
 
-    /** For what the protocol keeps beyond its {@link LinkTraits}. Only after the login. */
+    /**
+     * Returns the charge for the heap that the protocol uses beyond the sizes in its {@link LinkTraits}. Call it only
+     * after the login.
+     */
     HeapCharge heap();
 
-    /** The same for what it keeps for each unacked delivery. Deliveries wait while that is too much. */
+    /**
+     * Like {@link #heap}, for what the protocol stores for each unacked delivery. Deliveries wait while this charge is
+     * too high.
+     */
     HeapCharge unackedHeap();
 
-    /** The rate or the memory for which publishes of this client wait now, or would; else null. */
+    /**
+     * Returns the rate limit or memory shortage that delays this client's publishes or would delay one now, or null.
+     */
     @Nullable
     Hold publishHold();
 }

@@ -8,17 +8,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one client, implemented by each protocol: what the core tells it unasked. A link copies or writes messages
- * before the call returns.
+ * The protocol's side of one client connection. The gateway calls it with events that are not the response to a
+ * request, and the protocol sends them to the client. A link must copy or write messages before the call returns.
  *
- * <p><em>Invariants:</em> after {@link #close} or {@link #abort} every call does nothing. <em>Confined to:</em> the
+ * <p><em>Invariants:</em> after {@link #close} or {@link #abort}, every call does nothing. <em>Confined to:</em> the
  * connection's event loop.
  */
 public interface ClientLink extends ConsumerListener {
     /**
-     * @param features those of the {@link Login} that all nodes know
-     * @param session names the connection, for people
-     * @param endpoints of all nodes, for the binary protocol
+     * The result of a successful login.
+     *
+     * @param features the features of the {@link Login} that all nodes support
+     * @param session a name of the connection for people to read
+     * @param endpoints the addresses of all nodes, for the binary protocol
      */
     record Welcome(
             long features,
@@ -30,83 +32,115 @@ public interface ClientLink extends ConsumerListener {
             int heartbeatMs,
             List<String> endpoints) {}
 
-    /** @param endpoints of the nodes to try, for the binary protocol */
+    /**
+     * The reason why a client should connect to another node.
+     *
+     * @param endpoints the addresses of the nodes to try, for the binary protocol
+     */
     record Dismissal(ErrorCode code, String message, List<String> endpoints) {}
 
-    /** A limit holds the client back. @param scope {@code tenant}, or the scope of a rule */
+    /**
+     * A notice that a limit throttles the client.
+     *
+     * @param scope {@code tenant}, or the scope of a limit rule
+     */
     record Throttling(String limit, String scope, int waitMs, long tokensLeft, long perSecond) {}
 
-    /** The client's {@link Wire}, or what {@link LoopServices#peer} returned for it. */
+    /** Returns the client's {@link Wire}, or the peer that {@link LoopServices#peer} returned for it. */
     Peer peer();
 
-    /** They must not change after the login. */
+    /** Returns the properties of the client's protocol. They must not change after the login. */
     LinkTraits traits();
 
-    /** Null except for the connection of a link between tenants. The shards check the link's offer at each read. */
+    /**
+     * Returns the source of a link between tenants if this connection serves one, and otherwise null. The shards check
+     * the link's offer at each read.
+     */
     default @Nullable SharedSource sharedSource() {
         return null;
     }
 
     default void loggedIn(Welcome welcome) {}
 
-    /** The login has failed, the core ends the connection, or it refuses an operation that has no answer. */
+    /**
+     * Called when the login has failed, when the gateway ends the connection, or when it refuses an operation that has
+     * no response.
+     */
     void refused(Refusal refusal);
 
-    /** The client is to go to another node. */
+    /** Called when the client should connect to another node. */
     default void sentAway(Dismissal dismissal) {}
 
-    /** {@link ClientConnection#logOut} has ended the session. */
+    /** Called when {@link ClientConnection#logOut} has ended the session. */
     default void loggedOut() {}
 
+    /** Called when the protocol should send the client a heartbeat. */
     default void heartbeatDue() {}
 
     default void throttled(Throttling throttling) {}
 
-    /** Told at least once a second while it lasts. It needs {@code Features.HOLDS} in the {@link Login}. */
+    /** Called at least once a second while a hold lasts. Requires {@code Features.HOLDS} in the {@link Login}. */
     default void held(Hold hold) {}
 
     default void sessionStateLost(String group, Refusal why) {}
 
-    /** @param number behind the address of {@link Operations#openReplies} */
+    /**
+     * Called with a reply to one of the client's requests.
+     *
+     * @param number the number that was appended to the address from {@link Operations#openReplies}
+     */
     default void replied(long number, ByteBuffer message) {}
 
-    /** What confirms mean in a group that it uses. This and the next two need their feature in the {@link Login}. */
+    /**
+     * Reports what a confirm guarantees in a queue group that the client uses. This method, {@link #partitions} and
+     * {@link #betterNode} each require their feature in the {@link Login}.
+     */
     default void durability(String group, Durability durability) {}
 
     /**
-     * The queues with partitions in a group that it publishes to.
+     * Reports the partitioned queues of a queue group to which the client publishes.
      *
-     * @param maxProducers of its connection; it needs one for each partition that it reaches directly
+     * @param maxProducers the connection's limit; the client needs one producer for each partition that it publishes to
+     *     directly
      */
     default void partitions(String group, List<Divided> queues, int maxProducers) {}
 
-    /** That node leads all shards that it uses. */
+    /** Reports the address of a node that leads all shards that the client uses. */
     default void betterNode(String endpoint) {}
 
     /**
-     * Refuses the message that is being served, since it makes no sense. Returns false where nothing can be believed
-     * after it: then the connection ends.
+     * Refuses the malformed request that is being served. Returns false if the protocol cannot interpret the input that
+     * follows such a request. The gateway then ends the connection.
      */
     default boolean refuse(String problem) {
         return false;
     }
 
-    /** Its token has expired. Returns whether it may stay, and promises that it is served nothing until it renews. */
+    /**
+     * Called when the client's token has expired. Returns whether the connection may stay open. The protocol must then
+     * serve the client nothing until it renews its token.
+     */
     default boolean awaitsRenewal() {
         return false;
     }
 
-    /** Whether a client that was sent away has sent messages that are not stored yet, and that it will not repeat. */
+    /**
+     * Returns whether a client that the node is disconnecting has sent messages that are not stored yet, and that it
+     * would not send again.
+     */
     default boolean isStoring() {
         return false;
     }
 
-    /** Writes what gathered, then closes. */
+    /** Writes the buffered output, and then closes the connection. */
     void close();
 
-    /** The gateway gives a silent client up, and {@link #abort} follows. The protocol can still return its leases. */
+    /**
+     * Called before {@link #abort} when the gateway disconnects an unresponsive client. The protocol can still release
+     * the client's leases.
+     */
     default void aborting() {}
 
-    /** Closes at once; what gathered is lost. */
+    /** Closes the connection at once, and drops the buffered output. */
     void abort();
 }

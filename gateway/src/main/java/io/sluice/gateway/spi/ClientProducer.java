@@ -3,43 +3,62 @@ package io.sluice.gateway.spi;
 import io.sluice.protocol.frame.Ranges;
 
 /**
- * An open producer in one queue group. It alone counts its sequences and its credit: callers ask it.
+ * An open producer in one queue group. It tracks its own sequence numbers and publish credit, so callers read them here
+ * instead of counting them.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface ClientProducer {
     /**
-     * @param name empty for one that is never opened again
-     * @param internal whether the client did not ask for it. It costs no operations then, unless it stays unused
+     * The parameters with which a producer is opened.
+     *
+     * @param name empty for an anonymous producer, which cannot be reopened
+     * @param rejectOverRate whether publishes over a rate limit are rejected instead of throttled
+     * @param internal whether the protocol opens it without a request of the client. It then counts as no operation of
+     *     the tenant, unless it stays unused
      */
     record OpenRequest(String group, String name, boolean rejectOverRate, boolean internal) {}
 
-    /** Hears of one producer. Outcomes may come out of order, and before the append returns. */
+    /** Receives the events of one producer. Outcomes may arrive out of order, and before the append returns. */
     interface Listener {
-        /** @param limit what its batches may cost in all, since it was opened */
+        /**
+         * Called when the producer gets more credit.
+         *
+         * @param limit the total cost that its batches may reach, counted from its opening
+         */
         void creditRaised(long limit);
 
-        /** @param firstOffset of a batch with a stamp; 0 for others, and if it is no longer recorded */
+        /**
+         * Called when the messages with these sequence numbers are stored.
+         *
+         * @param firstOffset the offset of a batch with a stamp; 0 for other batches, and if it is no longer recorded
+         */
         void confirmed(Ranges sequences, long firstOffset);
 
         void rejected(long firstSequence, long lastSequence, Refusal refusal);
 
-        /** Mandatory messages of a transaction have reached no queue; its confirm follows. */
+        /** Called when mandatory messages of a transaction have reached no queue. The transaction's confirm follows. */
         default void unrouted(long sequence, int firstIndex, int count) {}
 
-        /** The node has closed it. Messages without an outcome may be stored or not. */
+        /** Called when the node has closed the producer. Messages without an outcome may or may not be stored. */
         void closed(Refusal why);
     }
 
     int handle();
 
-    /** It follows the last append; at first, the last one that has an outcome. */
+    /**
+     * Returns the sequence number after the last append. Before the first append, that is the number after the last one
+     * that has an outcome.
+     */
     long nextSequence();
 
-    /** The credit that is left; it may be negative. While nothing is under way, any is enough for one message. */
+    /**
+     * Returns the remaining credit, which may be negative. While no publish is in flight, any positive credit is enough
+     * for one message.
+     */
     long room();
 
-    /** Whether publishes over a rate are rejected, by its wish or by the plan. */
+    /** Returns whether publishes over a rate limit are rejected, as the client or the tenant's plan may require. */
     boolean rejectsOverRate();
 
     /**
@@ -50,9 +69,13 @@ public interface ClientProducer {
         return false;
     }
 
-    /** Checks permissions and limits, and logs the batch or its refusal. */
+    /** Checks permissions and limits, and sends the batch or its refusal to the shard's log. */
     void append(Batch batch);
 
-    /** What is under way still gets its outcome. @param forget whether the shard forgets its sequences */
+    /**
+     * Closes the producer. Publishes in flight still get their outcomes.
+     *
+     * @param forget whether the shard deletes the producer's history of sequence numbers
+     */
     void close(boolean forget);
 }

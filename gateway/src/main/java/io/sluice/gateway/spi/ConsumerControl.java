@@ -2,40 +2,47 @@ package io.sluice.gateway.spi;
 
 import java.util.function.LongSupplier;
 
-/** More that a protocol can ask of one consumer. <em>Confined to:</em> the connection's event loop. */
+/**
+ * Settings of one consumer that only some protocols need, in addition to the {@link Operations}. <em>Confined to:</em>
+ * the connection's event loop.
+ */
 public interface ConsumerControl {
     /**
-     * Lets it have so many bytes unacked, beyond the bounds of its prefetch. For protocols that promise a prefetch by
-     * count, once the client has taken about that much. The tenant's memory still bounds what is unsent.
+     * Raises the consumer's limit of unacked bytes beyond the usual maximum of a prefetch. A protocol that guarantees a
+     * prefetch by count calls it when the client has received about that many bytes. The tenant's memory still limits
+     * the unsent deliveries.
      */
     void widenPrefetch(long bytes);
 
     /**
-     * From its next change of prefetch on, it and the other consumers of its group with that id hold at most so many
-     * messages together. Has no effect before format version 4.
+     * Makes the consumer share a prefetch, from its next change of prefetch on. All consumers of its queue group with
+     * the same id then have at most {@code count} unacked messages together. Has no effect before format version 4.
      *
-     * @param id 0 for a new one
+     * @param id the id of the shared prefetch, or 0 to create one
      * @return the id
      */
     long sharePrefetch(long id, int count);
 
     /**
-     * However it ends, its unsettled messages up to the tag that is supplied then count as failed. Has no effect before
-     * format version 4.
+     * Makes the consumer's unsettled messages count as failed when it ends, for whatever reason. That applies up to the
+     * tag that {@code lastTag} supplies at that time. Has no effect before format version 4.
      */
     void failUnsettledAtEnd(LongSupplier lastTag);
 
     AckTiming ackTiming();
 
-    /** What a protocol knows that bears on the queue's {@code ackTimeoutMs}. */
+    /** Lets a protocol report events that affect the queue's {@code ackTimeoutMs}. */
     interface AckTiming {
         /**
-         * For a protocol that may keep deliveries back: the client was sent the messages up to this tag. From the first
-         * call on, later ones count as held back.
+         * Reports that the client was sent the messages up to this tag. A protocol that buffers deliveries calls it.
+         * From the first call on, messages with later tags count as not yet sent.
          */
         void written(long tag);
 
-        /** The protocol's own timeout has requeued a message. No other one expires while the client ends that job. */
+        /**
+         * Reports that the protocol's own timeout has requeued a message. No other message times out for this long, so
+         * that the client can finish its work on the late one.
+         */
         void grantGrace(long ms);
     }
 }

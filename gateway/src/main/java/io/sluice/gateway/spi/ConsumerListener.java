@@ -4,14 +4,18 @@ import io.sluice.protocol.DeadLetter;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of open consumers, by their handles. <em>Confined to:</em> the connection's event loop. */
+/**
+ * Receives the events of a connection's open consumers, which it identifies by their handles. <em>Confined to:</em> the
+ * connection's event loop.
+ */
 public interface ConsumerListener {
     /**
-     * Messages with adjacent tags and a common history.
+     * Delivered messages with consecutive tags and the same delivery history.
      *
-     * @param settledCount so many calls of {@link Operations#settle} were applied when the shard gave them out
-     * @param firstOffset 0 unless they are of a stream
-     * @param partitionTag 0 unless the consumer reads several partitions and can be resumed
+     * @param settledCount how many calls of {@link Operations#settle} the shard had applied when it delivered them
+     * @param firstOffset the offset of the first message in a stream; 0 for other queue types
+     * @param partitionTag the first tag within the partition; 0 unless the consumer reads several partitions and can be
+     *     resumed
      */
     record Run(
             int handle,
@@ -26,7 +30,7 @@ public interface ConsumerListener {
             int failureCount,
             int partition,
             long partitionTag) {
-        /** The same messages for another consumer, or in another buffer. */
+        /** Returns a copy of this run for another consumer, or with its messages in another buffer. */
         public Run as(int newHandle, long tag, long settled, ByteBuffer buffer) {
             return as(newHandle, tag, settled, buffer, partitionTag);
         }
@@ -54,19 +58,28 @@ public interface ConsumerListener {
 
     default void delivered(Run run) {}
 
-    /** So many calls of {@link Operations#settle} are applied. Needs the feature {@code SETTLED}. */
+    /**
+     * Reports how many calls of {@link Operations#settle} the shard has applied. Requires the feature {@code SETTLED}.
+     */
     default void settled(int handle, long count) {}
 
-    /** The client is to return that message. Needs the feature {@code OVERDUE_ACKS}. */
+    /**
+     * Reports that the message's ack is overdue, so the client should requeue it. Requires the feature
+     * {@code OVERDUE_ACKS}.
+     */
     default void ackOverdue(int handle, long tag) {}
 
     /**
-     * Whether a consumer of a subscription in the mode {@code single} is active or stands by. It is told after the
-     * consumer has opened, and at each change. A consumer of several partitions is active if it is so in any. Needs the
-     * feature {@code ACTIVE_CONSUMER}.
+     * Reports whether a consumer of a subscription in the mode {@code single} is active or on standby. It is called
+     * after the consumer has opened, and at each change. A consumer of several partitions is active if it is active in
+     * any of them. Requires the feature {@code ACTIVE_CONSUMER}.
      */
     default void activeChanged(int handle, boolean active) {}
 
-    /** @param why {@code NOT_FOUND} after {@link Operations#unsubscribe} */
+    /**
+     * Reports that the consumer has ended.
+     *
+     * @param why has the code {@code NOT_FOUND} after {@link Operations#unsubscribe}
+     */
     default void consumerClosed(int handle, Refusal why) {}
 }

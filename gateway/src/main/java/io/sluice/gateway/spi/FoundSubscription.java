@@ -3,9 +3,9 @@ package io.sluice.gateway.spi;
 import io.sluice.protocol.QueueAddress;
 
 /**
- * A durable subscription, as its shard had it a moment ago.
+ * The result of a search for a durable subscription: its topic, and its recent state in the shard.
  *
- * @param where its selector, empty for none
- * @param declared whether the queue's definition declares it, so that no client can delete it
+ * @param where the subscription's selector, or empty
+ * @param declared whether the queue's definition declares the subscription, so that no client can delete it
  */
 public record FoundSubscription(QueueAddress topic, String where, int consumerCount, boolean declared) {}

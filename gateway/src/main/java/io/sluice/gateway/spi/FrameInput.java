@@ -3,65 +3,80 @@ package io.sluice.gateway.spi;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Cuts a client's bytes into frames that begin with their size. It keeps to the {@link InputScheduler}, charges the
- * {@link Inflow}, and calls {@link ClientConnection#received}. Pass it to {@link Wire#open}.
+ * Splits a client's bytes into frames that begin with their size. It serves the frames when the {@link InputScheduler}
+ * admits them, charges the {@link Inflow}, and calls {@link ClientConnection#received}. Pass it to {@link Wire#open}.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface FrameInput extends WireReceiver {
-    /** The protocol's part. */
+    /** The protocol's callbacks, which measure and handle its frames. */
     interface Framing {
         /**
-         * Returns the size of the whole frame at the reader index, or 0 if more bytes are needed to tell. It must not
-         * move the buffer. For a size that is not allowed, it tells the client and calls {@link FrameInput#stop}.
+         * Returns the size of the whole frame at the reader index, or 0 if more bytes are needed to determine it. It
+         * must not move the reader index. If the size is not allowed, it sends the client an error and calls
+         * {@link FrameInput#stop}.
          */
         int frameBytes(ByteBuf bytes);
 
-        /** Whether the frame at the reader index may be read and served. If not, the protocol has paused the input. */
+        /**
+         * Returns whether the frame at the reader index may be read and served now. Before it returns false, the
+         * protocol must pause the input.
+         */
         default boolean isDue(ByteBuf bytes) {
             return true;
         }
 
-        /** One whole frame, valid only during the call. */
+        /** Handles one whole frame. The buffer is valid only during the call. */
         void frame(ByteBuf frame);
 
-        /** The socket is closed and its frames are served. {@link ClientConnection#closed} must follow. */
+        /**
+         * Called when the socket is closed and its frames have been served. The protocol must call
+         * {@link ClientConnection#closed} afterwards.
+         */
         void ended();
 
         /**
-         * The socket is closed. Returns whether its frames are worth a long wait: {@link #ended} then follows the last
-         * pause, or comes after half a minute.
+         * Called when the socket is closed. Returns whether to wait for the frames that a pause still delays. If so,
+         * {@link #ended} follows the end of the last pause, or comes after half a minute.
          */
         default boolean hungUp() {
             return false;
         }
 
-        /** Whether the frames of a closed socket are still getting on. That half minute then begins again. */
+        /**
+         * Returns whether the frames of a closed socket still make progress. If so, the half minute of {@link #hungUp}
+         * restarts.
+         */
         default boolean isDraining() {
             return false;
         }
 
-        /** Full size of the messages that are being gathered from several frames. It is charged in advance. */
+        /**
+         * Returns the full size of the messages that are being assembled from several frames. It is charged in advance.
+         */
         default long announcedBytes() {
             return 0;
         }
 
-        /** The part of {@link #announcedBytes} that has arrived. */
+        /** Returns how many of the {@link #announcedBytes} have arrived. */
         default long gatheredBytes() {
             return 0;
         }
     }
 
     /**
-     * Takes a whole message of a WebSocket. The wire has found memory for it, and ends a client that sends too much, so
-     * it may wait whatever its size is.
+     * Reads a whole WebSocket message. The wire has already reserved memory for it, and disconnects a client that sends
+     * too much. So the message may wait here whatever its size is.
      */
     void readMessage(ByteBuf frames);
 
-    /** Serves no frame after the present one, and stops reading. Each pause needs its own {@code pause(false)}. */
+    /**
+     * Pauses or resumes the input. A pause stops reading from the socket, and serves no frame after the current one.
+     * Pauses are counted, so each needs its own {@code pause(false)}.
+     */
     void pause(boolean on);
 
-    /** Whether bytes wait for the end of a pause, or for their turn. */
+    /** Returns whether received bytes wait for the end of a pause, or for a later turn. */
     boolean hasWaiting();
 
     /** Drops all further input. */

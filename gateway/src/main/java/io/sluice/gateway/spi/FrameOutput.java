@@ -3,25 +3,32 @@ package io.sluice.gateway.spi;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Gathers what a turn writes to one client, writes it in one piece, and announces it to the {@link Outflow}.
+ * Buffers the frames that one turn writes to a client, writes them in one piece, and reports them to the
+ * {@link Outflow}.
  *
  * <p>After {@link #close} or {@link #abort}, frames are dropped. <em>Confined to:</em> the connection's event loop.
  */
 public interface FrameOutput {
-    /** The buffer to append a frame to; {@link #end} must follow. */
+    /** Begins a frame, and returns the buffer to append it to. Call {@link #end} afterwards. */
     ByteBuf begin();
 
-    /** @param delivery whether the frame has messages, and is no answer */
+    /**
+     * Ends the frame.
+     *
+     * @param delivery true if the frame delivers messages, false if it is a response
+     */
     void end(boolean delivery);
 
     /**
-     * Before {@link #end}: the frame also has these bytes, which are sent without a copy. The output retains them.
+     * Inserts bytes into the current frame without copying them. The output retains the buffer. Call it before
+     * {@link #end}.
      *
-     * @param at their index in the buffer of {@link #begin}; not below that of the call before
+     * @param at the index in the buffer from {@link #begin} at which they are inserted; not lower than in the previous
+     *     call
      */
     void insert(int at, ByteBuf bytes);
 
-    /** Writes what gathered, then closes the wire. */
+    /** Writes the buffered frames, and then closes the wire. */
     void close();
 
     void abort();

@@ -3,20 +3,21 @@ package io.sluice.gateway.spi;
 import java.util.List;
 
 /**
- * A protocol that clients speak to the gateway. One object serves the node.
+ * A protocol that clients use to talk to the gateway. An adapter implements it, and a node has one instance.
  *
  * <ol>
  *   <li>The gateway owns all sockets, and applies TLS and limits to them.
- *   <li>{@link #open} is called once on each event loop. A client stays on the loop that accepted it.
- *   <li>A protocol translates: it decides nothing about tenants, limits or flow.
+ *   <li>{@link #open} is called once on each event loop. A client stays on the event loop that accepted it.
+ *   <li>A protocol only translates. It makes no decisions about tenants, limits or flow control.
  * </ol>
  */
 public interface GatewayProtocol {
-    /** Its name in settings, logs and figures, for example {@code amqp}. */
+    /** Returns the protocol's name in settings, logs and metrics, for example {@code amqp}. */
     String name();
 
-    /** The same ones each time. */
+    /** Returns the endpoints at which the protocol accepts clients. Each call must return the same ones. */
     List<Endpoint> endpoints();
 
+    /** Creates the protocol's state for one event loop. */
     LoopProtocol open(LoopServices services);
 }

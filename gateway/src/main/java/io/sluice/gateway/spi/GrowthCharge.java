@@ -3,7 +3,11 @@ package io.sluice.gateway.spi;
 import io.sluice.gateway.memory.GrowthAccount;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@code Reservation} needs of a {@link GrowthAccount}. <em>Confined to:</em> the connection's event loop. */
+/**
+ * The view of a {@link GrowthAccount} that a {@code Reservation} uses. The account charges a connection in advance for
+ * bytes that do not exist yet, such as a decompressed body. Each method delegates to the account. <em>Confined to:</em>
+ * the connection's event loop.
+ */
 public record GrowthCharge(GrowthAccount account) {
     public boolean take(long bytes, @Nullable Runnable retry) {
         return account.take(bytes, retry);

@@ -4,35 +4,42 @@ import io.sluice.config.OverdraftPurpose;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection, or something that is open on it, is charged in the node's heap account.
+ * The bytes that a connection, or an object that is open on it, is charged in the node's heap account.
  *
- * <p><em>Invariants:</em> a charge includes its parts. Closing gives all of it back, and later changes of it or its
- * parts do nothing. So nothing stays charged after its connection. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> a charge includes its parts. Closing a charge releases all of its bytes, and later changes to
+ * it or its parts do nothing. So nothing stays charged after its connection has ended. <em>Confined to:</em> one event
+ * loop.
  */
 public interface HeapCharge {
-    /** Charges something that may end before this does. */
+    /** Creates a part of this charge, for an object that may end earlier. */
     HeapCharge part(long partBytes);
 
-    /** Null if the tenant may hold so much more. Otherwise the sentence for its client, which leaves an event. */
+    /**
+     * Returns null if the tenant may use this much more heap. Otherwise records an event, and returns the error text
+     * for the client. It charges nothing.
+     */
     @Nullable
     String refusal(long moreBytes);
 
-    /** As {@link #refusal}, for something that a client needs also without room. It draws on the tenant's overdraft. */
+    /**
+     * Like {@link #refusal}, but also allows the tenant's overdraft. Use it for something that a client needs even when
+     * its tenant has reached its heap limit.
+     */
     @Nullable
     String overdraftRefusal(long moreBytes, OverdraftPurpose purpose);
 
-    /** Whether the tenant's session states can grow without its overdraft. It leaves no event. */
+    /** Returns whether the tenant's session states can grow without using its overdraft. Records no event. */
     boolean hasRoomInSessionStates();
 
-    /** Whether this node has room for so much more of the tenant. It leaves no event. */
+    /** Returns whether the tenant may use this much more heap on this node. Records no event. */
     boolean hasRoomFor(long moreBytes);
 
     long bytes();
 
-    /** Always succeeds. Less than 0 gives back. */
+    /** Adds to the charge without checking a limit. A negative number releases bytes. */
     void add(long moreBytes);
 
-    /** Only for a charge without parts. */
+    /** Replaces the charged bytes. Call it only on a charge without parts. */
     void set(long newBytes);
 
     void close();

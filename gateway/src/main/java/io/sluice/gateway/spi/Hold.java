@@ -4,13 +4,16 @@ import io.sluice.protocol.frame.Held;
 import io.sluice.tenantmanager.api.Principal;
 
 /**
- * Why the node holds work of a client back. No timeout of ours counts that time (docs/adr/0247).
+ * A reason for which the node delays a client's work: a rate limit, a shortage of memory, or fair queuing. The
+ * gateway's timeouts for the client do not count that time (docs/adr/0247).
  *
- * @param limit see {@link Held}
- * @param scope {@code tenant}, or the scope of a rule
+ * @param limit the name of the limit; see {@link Held}
+ * @param scope {@code tenant}, or the scope of a limit rule
  */
 public record Hold(String limit, String scope) {
-    /** The longest that a node keeps a request, a reply or the publishes of a client that is gone, for a rate. */
+    /**
+     * The longest time for which a rate limit may delay a request, a reply, or the publishes of a disconnected client.
+     */
     public static final int MAX_MS = 600_000;
 
     public static Hold ofTenant(String limit) {
@@ -26,7 +29,7 @@ public record Hold(String limit, String scope) {
         return limit.startsWith("deliver");
     }
 
-    /** A noun phrase for people. */
+    /** Returns the reason as a noun phrase, for messages to users. */
     public String describe() {
         return switch (limit) {
             case Held.MEMORY -> "the node's memory";
@@ -35,7 +38,11 @@ public record Hold(String limit, String scope) {
         };
     }
 
-    /** Leaves the tenant an event about a client that has not waited for its publishes. @param what as a clause */
+    /**
+     * Records an event for the tenant about a client that stopped waiting while this hold delayed its publishes.
+     *
+     * @param what a clause that says what the client did
+     */
     public void report(LoopServices services, ClientConnection client, LinkTraits traits, String what) {
         Principal who = client.principal();
         if (who != null) {

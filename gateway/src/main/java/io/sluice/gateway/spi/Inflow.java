@@ -3,62 +3,68 @@ package io.sluice.gateway.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges a connection for the input that is held for it, and stops reading its socket while memory is short.
+ * Charges a connection for the memory of its buffered input, and stops reading its socket while memory is short.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface Inflow {
     /**
-     * Something more of a frame was read, and it is not whole yet. Answers false if the connection must end, since it
-     * holds what others need.
+     * Reports that more of an incomplete frame has arrived.
+     *
+     * @param partBytes how much of the frame has arrived
+     * @param wholeBytes the size of the frame, as far as it is known
+     * @return false if the connection must end, because it uses memory that other clients need
      */
     boolean readMore(long partBytes, long wholeBytes);
 
     /**
-     * Whole frames were read and worked off.
+     * Reports that whole frames were read and processed.
      *
-     * @param partBytes held of a frame that follows and is not whole
-     * @param wholeBytes size of that frame, as far as it is known
-     * @return false if the connection must end, since its tenant holds what others need
+     * @param partBytes how much of the next, incomplete frame has arrived
+     * @param wholeBytes the size of that frame, as far as it is known
+     * @return false if the connection must end, because its tenant uses memory that other clients need
      */
     boolean readFrames(long partBytes, long wholeBytes);
 
-    /** Whether there is memory for all of the frame that was read in part. */
+    /** Returns whether memory is reserved for all of the incomplete frame. */
     boolean isWhole();
 
     /**
-     * How much the next read may bring. It is charged afterwards, so hundreds of full reads would take a tenant far
-     * beyond its share, and end its connections.
+     * Returns the maximum size of the next read from the socket. A read is charged only afterwards. Without this limit,
+     * full reads on hundreds of sockets would take a tenant far beyond its share, and end its connections.
      */
     int maxReadBytes();
 
-    /** Stops reading for this time: the client sends more than can be taken. */
+    /** Stops reading for this time, because the client sends more than the node can accept. */
     void rest(int ms);
 
     /**
-     * Charges what was read and has to wait until it is worked off; {@link #charge} gives it back.
+     * Charges input that was read and must wait to be processed. Release it with a negative {@link #charge}.
      *
-     * @param waitingBytes all that waits of this connection, these bytes included
-     * @return false if the connection must end, since its tenant holds what others need
+     * @param waitingBytes all waiting input of this connection, including these bytes
+     * @return false if the connection must end, because its tenant uses memory that other clients need
      */
     boolean postpone(long bytes, long waitingBytes);
 
-    /** Charges what a protocol holds of whole messages; less than 0 gives back. */
+    /** Charges whole messages or requests that the protocol buffers. A negative number releases bytes. */
     void charge(long bytes);
 
-    /** Whether anything is charged by {@link #charge} or {@link #postpone} now. */
+    /** Returns whether any bytes are currently charged by {@link #charge} or {@link #postpone}. */
     boolean hasChargedBytes();
 
-    /** Whether the tenant would stay within its share if so much more were held. */
+    /** Returns whether the tenant would stay within its share of memory if this much more were charged. */
     boolean hasRoomFor(long bytes);
 
-    /** Notes whether the protocol takes no frames for now, for example until its publishes have outcomes. */
+    /** Records whether the protocol has paused its input, for example until its publishes have outcomes. */
     void paused(boolean on);
 
-    /** For a socket that is not read: the node's reason, or null if the client's own work must get on first. */
+    /**
+     * Returns the node's reason for not reading the socket, or null if reading waits for the client's own work. Call it
+     * only while the socket is not read.
+     */
     @Nullable
     Hold readHold();
 
-    /** The socket is closed. */
+    /** Stops waiting for memory, because the socket is closed. */
     void close();
 }

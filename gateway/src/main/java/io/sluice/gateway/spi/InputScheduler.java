@@ -3,33 +3,43 @@ package io.sluice.gateway.spi;
 import io.sluice.gateway.memory.ConnectionMemory;
 
 /**
- * Bounds the time that one turn of an event loop spends on a client. The rest of its input waits for later turns.
+ * Limits the time that one {@link LoopTurn turn} of an event loop spends on the input of one client. The rest of the
+ * client's input waits for later turns, so that the event loop serves other clients in between.
  *
- * <p><em>Confined to:</em> the event loop.
+ * <p><em>Confined to:</em> one event loop.
  */
 public interface InputScheduler {
-    /** What one client may have served in a turn. */
+    /** One client's share of each turn. */
     interface Share {
         /**
-         * Whether something that the client sent may be served now; {@link #served} must follow. The first time in a
-         * turn it may, unless its tenant is paused: most clients send no more, and stopping to read from them would
-         * cost more than to serve them.
+         * Returns whether a piece of the client's input may be served now. If so, call {@link #served} afterwards.
+         *
+         * <p>The first piece in a turn is always admitted, unless the client's tenant is paused. Most clients send no
+         * more than that, and to stop reading from them would cost more than to serve them.
          */
         boolean admits();
 
-        /** For what is served in any case; {@link #served} must follow. */
+        /** Admits work that cannot be postponed. Call {@link #served} afterwards. */
         void admitAnyway();
 
-        /** Whether the client's part of this turn is not over yet. */
+        /** Returns whether the client has time left in this turn. */
         boolean hasTime();
 
-        /** What was admitted last is done. */
+        /** Records that the work which was admitted last is done, and counts its size for the tenant. */
         void served(int frameCount, int bytes);
 
-        /** @param part of the work; it adds itself again if more is left */
+        /**
+         * Runs a part of the client's remaining work in a later turn.
+         *
+         * @param part must call this method again if more work is left
+         */
         void continueLater(Runnable part);
     }
 
-    /** The part of each turn that is for one client. @param memory tells its tenant */
+    /**
+     * Creates the share of one client.
+     *
+     * @param memory identifies the client's tenant
+     */
     Share share(ConnectionMemory memory);
 }

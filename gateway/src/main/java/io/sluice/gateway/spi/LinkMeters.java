@@ -2,5 +2,9 @@ package io.sluice.gateway.spi;
 
 import io.sluice.metrics.Meters.Counter;
 
-/** @param link its name @param bytesIn and the others count bytes and frames on client connections by direction */
+/**
+ * The counters of bytes and frames on the client connections of one protocol, in each direction.
+ *
+ * @param link the protocol's name in the metrics
+ */
 public record LinkMeters(String link, Counter bytesIn, Counter bytesOut, Counter framesIn, Counter framesOut) {}

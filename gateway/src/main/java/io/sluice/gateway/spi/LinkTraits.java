@@ -3,13 +3,16 @@ package io.sluice.gateway.spi;
 import java.util.Set;
 
 /**
- * What the core must know of a client's protocol. {@code ClientChargesIT} measures the sizes.
+ * The properties of a client's protocol that the gateway depends on. {@code ClientChargesIT} measures the heap sizes.
+ * The gateway adds them to its own sizes when it charges or refuses a connection, consumer or pull receive.
  *
- * @param protocol how the client is connected, for people: the name that its {@link LinkMeters} have
- * @param loginSteps how many times {@code gateway.connectTimeoutMs} its client has for the login
- * @param usualPrefetch of a consumer whose client names none; see {@link ClientConnection#firstPrefetch}
- * @param connectionBytes the heap that the protocol takes for each connection. So for each consumer and waiting pull
- *     receive. The core charges and refuses it together with its own
+ * @param protocol the protocol's name for people to read, as in its {@link LinkMeters}
+ * @param loginSteps the time limit of the login, as a multiple of {@code gateway.connectTimeoutMs}
+ * @param usualPrefetch the prefetch of a consumer whose client requests none; see
+ *     {@link ClientConnection#firstPrefetch}
+ * @param connectionBytes the heap that the protocol uses for each connection
+ * @param consumerBytes the heap that it uses for each consumer
+ * @param receiveBytes the heap that it uses for each waiting pull receive
  */
 public record LinkTraits(
         String protocol,
@@ -19,23 +22,32 @@ public record LinkTraits(
         int connectionBytes,
         int consumerBytes,
         int receiveBytes) {
-    /** What holds for some protocols only. */
+    /** A property that only some protocols have. */
     public enum Trait {
-        /** A client can take its consumers over on another connection. */
+        /** A client can resume its consumers on another connection. */
         RESUMABLE,
-        /** It checks each MQTT topic against the key's rules. The core then lets it use the whole topic queue. */
+        /**
+         * The protocol checks each MQTT topic against the API key's rules. The gateway then lets it use the whole topic
+         * queue.
+         */
         CHECKS_TOPICS,
-        /** Being sent away ends the connection. The client then is not, for a node that only waits for an election. */
+        /**
+         * A redirect to another node ends the connection. So the gateway does not redirect the client while the node
+         * only waits for an election.
+         */
         CLOSES_WHEN_SENT_AWAY,
-        /** The leases of its pull receives are visibility timeouts, with the rules of Amazon SQS. */
+        /** The leases of pull receives are visibility timeouts, with the rules of Amazon SQS. */
         VISIBILITY_TIMEOUTS,
-        /** It writes messages as text. The core reserves their memory before it hands them over. */
+        /** The protocol writes messages as escaped text. The gateway reserves that memory before it passes them on. */
         ESCAPES_MESSAGES,
-        /** Its anonymous producers also commit acks, so a key that only consumes may open one. */
+        /** Anonymous producers also commit acks, so an API key that may only consume may open one. */
         COMMITS_ANONYMOUSLY,
-        /** The node opened it to serve other clients. It is none of the tenant's {@code connections}. */
+        /**
+         * The node opened the connection to serve other clients. It does not count towards the tenant's
+         * {@code connections}.
+         */
         INTERNAL,
-        /** It only settles messages and ends, so it needs no room in the heap account. */
+        /** The connection only settles messages and then ends, so the heap account does not refuse it. */
         ONLY_SETTLES
     }
 

@@ -3,16 +3,19 @@ package io.sluice.gateway.spi;
 import io.vertx.core.http.HttpServerRequest;
 import org.jspecify.annotations.Nullable;
 
-/** A protocol on one event loop. <em>Confined to:</em> the loop. */
+/**
+ * The part of a {@link GatewayProtocol} that accepts and serves the clients of one event loop. <em>Confined to:</em>
+ * one event loop.
+ */
 public interface LoopProtocol {
-    /** A client connected to a {@link Endpoint.Tcp} or {@link Endpoint.WebSocket} endpoint. */
+    /** Accepts a client that has connected to a TCP or WebSocket {@link Endpoint}. */
     void accept(Wire wire);
 
     /**
-     * The head of a request came to an {@link Endpoint.Http} endpoint.
+     * Accepts a request whose head has arrived at an {@link Endpoint.Http} endpoint.
      *
-     * @return what takes the rest of it; or null if the protocol has refused it already, with the header
-     *     {@code Connection: close}: then its body is not read
+     * @return the receiver of the request's body; or null if the protocol has already refused the request, with the
+     *     header {@code Connection: close}. The body is not read then
      */
     default @Nullable RequestReceiver accept(HttpServerRequest request) {
         throw new IllegalStateException("the protocol declared no endpoint for HTTP requests");

@@ -3,41 +3,41 @@ package io.sluice.gateway.spi;
 import io.sluice.tenantmanager.api.Credential;
 import io.vertx.core.http.HttpServerRequest;
 
-/** What the gateway does for the protocols on one event loop. <em>Confined to:</em> the loop. */
+/** The services that the gateway provides to the protocols on one event loop. <em>Confined to:</em> one event loop. */
 public interface LoopServices {
     /**
-     * A new connection. The link is not called before the end of the loop's turn. Where the node takes no clients now,
-     * this one is told so and the link closed.
+     * Creates the gateway's side of a new connection. The link is not called before the end of the current turn. If the
+     * node accepts no clients at the moment, the gateway refuses this one and closes the link.
      */
     ClientConnection connect(ClientLink link);
 
     /**
-     * A client that has no socket of its own, since it sends HTTP requests.
+     * Creates a peer for a client that has no socket of its own, such as one that sends HTTP requests.
      *
-     * @param remoteHost its address without a port
+     * @param remoteHost the client's address without a port
      */
     Peer peer(String remoteHost);
 
-    /** The client of one HTTP request. Its login makes the request {@link #proven}. */
+    /** Creates a peer for the client of one HTTP request. Its login marks the request as {@link #proven}. */
     Peer peer(HttpServerRequest request);
 
     /**
-     * The client of an HTTP request has proved who it is: its socket counts for that tenant, no longer for the client's
-     * address. Returns false if the node has no room for another socket of the tenant.
+     * Records that the client of an HTTP request has authenticated. Its socket then counts for that tenant, and no
+     * longer for the client's address. Returns false if the tenant may have no more sockets on this node.
      */
     boolean proven(HttpServerRequest request, long tenantId);
 
     /** Closes the request's connection at once, also after the end of a response that its client has not read. */
     void abort(HttpServerRequest request);
 
-    /** As {@link Peer#outputProgress}, for the request's connection. */
+    /** Returns the {@link Peer#outputProgress} of the request's connection. */
     long outputProgress(HttpServerRequest request);
 
     /**
-     * Publishes for a client whose protocol knows no publish credit.
+     * Creates the publishers for a client whose protocol has no publish credit.
      *
-     * @param peer of the connection's link
-     * @param bounds of publishes that wait for credit
+     * @param peer the peer of the connection's link
+     * @param bounds the limits for publishes that wait for credit
      */
     BufferedPublishers publishers(
             ClientConnection connection,
@@ -46,8 +46,8 @@ public interface LoopServices {
             BufferedPublishers.Bounds bounds);
 
     /**
-     * Publishes for a client that has logged in with this credential, over producers that it shares with the loop's
-     * other such clients. Their connection is internal.
+     * Creates a sender for a client that has logged in with this credential. All such clients on the event loop share
+     * the producers of one internal connection.
      */
     BatchSender sharedSender(
             Credential credential, Peer peer, LinkTraits traits, BufferedPublishers.Callbacks responses);
@@ -56,39 +56,43 @@ public interface LoopServices {
 
     FrameOutput output(Wire wire, LinkMeters meters);
 
-    /** Whether that queue gave the receipt to a client of the tenant. */
+    /** Returns whether that queue issued the receipt to a client of the tenant. */
     boolean isReceiptOf(long tenantId, long queueId, byte[] receipt);
 
-    /** What waits for the end of the loop's turn. */
+    /** Returns the means to run a task at the end of the event loop's current turn. */
     LoopTurn turn();
 
-    /** Bounds what a turn of the loop serves of clients that send very much. */
+    /** Returns the scheduler that limits the time which one turn spends on each client. */
     InputScheduler inputScheduler();
 
     Timers timers();
 
-    /** Runs a task on this loop; any thread may call it. */
+    /** Runs a task on this event loop. Any thread may call it. */
     void execute(Runnable task);
 
     /**
-     * Leaves an event for a refusal whose reason the client's protocol cannot tell it.
+     * Records an event for a refusal whose reason the protocol cannot send to its client.
      *
      * @param subject names the client
-     * @param text always the same for the same thing
+     * @param text must be the same for each occurrence of the same problem, so that repeats merge into one event
      */
     void reportRefusal(String tenant, String subject, String text);
 
     /**
-     * Leaves an event for a client whose own timeout has ended a wait that the node caused, such as that for a rate.
+     * Records an event for a client that timed out while the node delayed it, for example for a rate limit.
      *
      * @param subject names the client
-     * @param text names the cause and the remedy; always the same for the same thing
+     * @param text names the cause and the remedy; must be the same for each occurrence of the same problem
      */
     void reportTimeout(String tenant, String subject, String text);
 
-    /** Whether the node has begun its orderly stop. */
+    /** Returns whether the node has begun an orderly shutdown. */
     boolean isDraining();
 
-    /** Counters of bytes and frames. @param link names them, for example {@code ws-json} */
+    /**
+     * Returns the counters of a protocol's bytes and frames.
+     *
+     * @param link the protocol's name in the metrics, for example {@code ws-json}
+     */
     LinkMeters meters(String link);
 }

@@ -29,22 +29,24 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client that has logged in can do, in any protocol. Permissions, limits, memory and flow control are applied
- * below. Each operation has the rules of its frame in docs/reference/protocol.md; queues are {@code group/queue}.
+ * The operations of a client that has logged in, whatever its protocol. The gateway applies permissions, limits, memory
+ * accounting and flow control to them. Each operation follows the rules of its frame in docs/reference/protocol.md.
+ * Queues are named {@code group/queue}.
  *
- * <p>Call them through {@link ClientConnection#ask} or {@link ClientConnection#run}, which catch the {@link Refusal}
- * that they may throw. Futures fail only with a refusal. They complete before anything that follows from them, and may
- * never do so once the session has ended. <em>Confined to:</em> the connection's event loop.
+ * <p>Call the operations through {@link ClientConnection#ask} or {@link ClientConnection#run}, which catch the
+ * {@link Refusal} that they may throw. Futures fail only with a refusal. A future completes before any event that
+ * results from its operation, and may never complete once the session has ended. <em>Confined to:</em> the connection's
+ * event loop.
  */
 public interface Operations {
     /**
-     * An open consumer.
+     * Describes a consumer that has been opened or resumed.
      *
-     * @param consumerId by which it is resumed
-     * @param lasting whether the messages are known to wait when no consumer is left; false after a resume
+     * @param consumerId the id with which another connection can resume the consumer
+     * @param lasting whether messages are known to be retained when no consumer is left; false after a resume
      * @param offset for a consumer of one stream or one partition, the lowest offset that its subscription had not
-     *     acked when it subscribed, after any seek; the stream's next offset if all were acked. Otherwise 0, also
-     *     after a resume
+     *     acked when it subscribed, after any seek; the stream's next offset if all were acked. Otherwise 0, also after
+     *     a resume
      */
     record SubscribeResult(
             int handle,
@@ -57,17 +59,20 @@ public interface Operations {
             long offset) {}
 
     /**
-     * @param count {@link Integer#MAX_VALUE} stands for no limit
-     * @param grows whether it grows up to the count as it is used
-     * @param stops whether no delivery follows, for good. The consumer keeps its unacked messages
+     * A requested change of a consumer's prefetch.
+     *
+     * @param count the maximum number of unacked messages; {@link Integer#MAX_VALUE} for no limit
+     * @param grows whether the prefetch grows towards the count as the consumer uses it
+     * @param stops whether deliveries stop permanently. The consumer keeps its unacked messages
      */
     record PrefetchRequest(int count, int bytes, boolean grows, boolean stops) {}
 
     /**
-     * Where a consumer of a lost connection stands.
+     * The state from which a client resumes a consumer of a lost connection.
      *
-     * @param repeatedCount settlements that the client sends again, and that precede further deliveries
-     * @param received its last deliveries from several partitions; null if the client does not tell them
+     * @param lastTag the last tag that the client received
+     * @param repeatedCount how many settlements the client will send again; further deliveries wait for them
+     * @param received the client's last deliveries from each partition; null if the client does not report them
      */
     record Resumption(
             long consumerId,
@@ -75,24 +80,42 @@ public interface Operations {
             int repeatedCount,
             @Nullable List<PartitionTags> received) {}
 
-    /** A pull receive. Bytes and lease may be 0 for the default. */
+    /** A pull receive. {@code maxBytes} and {@code leaseMs} may be 0 for their defaults. */
     record Pull(String queue, SubscriptionSpec spec, int maxMessages, int maxBytes, int waitMs, int leaseMs) {}
 
-    /** Messages of one partition; none if nothing came in time. */
+    /** The result of a pull receive: messages of one partition, or none if the wait timed out. */
     record Pulled(List<Item> items, int partition) {}
 
-    /** @param next the place to go on after; 0 at the end */
+    /**
+     * One page of browsed messages.
+     *
+     * @param next the value of {@code after} for the next page; 0 if this is the last page
+     */
     record Page(long next, List<Item> items) {}
 
-    /** A queue as a declaration found or left it. */
+    /**
+     * Describes a queue after a declaration.
+     *
+     * @param local whether it is a temporary queue
+     */
     record DeclareResult(boolean created, boolean local, long messages, int consumers, LocalQueueSpec spec) {}
 
-    /** @param state its entries */
+    /**
+     * A claimed session state.
+     *
+     * @param state its entries
+     */
     record SessionState(long id, boolean resumed, Map<String, String> state) {}
 
-    /** @param state entries to set; an empty value removes one @param expiryMs negative to keep it */
+    /**
+     * A change of a session state.
+     *
+     * @param state the entries to set; an empty value removes its entry
+     * @param leave whether the connection gives up its claim
+     * @param expiryMs the new expiry time, or a negative number to keep the current one
+     */
     record SessionStateChange(Map<String, String> state, boolean dropWill, boolean leave, long expiryMs) {
-        /** Ends the session state at once, without its will. */
+        /** Ends the session state at once, without publishing its will. */
         public static final SessionStateChange END = new SessionStateChange(Map.of(), true, true, 0);
 
         public static SessionStateChange set(Map<String, String> state) {
@@ -102,30 +125,46 @@ public interface Operations {
 
     Future<ClientProducer> openProducer(ClientProducer.OpenRequest wish, ClientProducer.Listener listener);
 
-    /** Null once it has ended. @param use names the request in the error for a handle that never was */
+    /**
+     * Returns the producer with this handle, or null if it has ended.
+     *
+     * @param use names the request in the error for a handle that was never opened
+     */
     @Nullable
     ClientProducer producer(int handle, String use);
 
-    /** The client's {@link ClientLink} hears of the consumer from then on. */
+    /** Opens a consumer. Its deliveries and other events go to the client's {@link ClientLink}. */
     Future<SubscribeResult> subscribe(String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes);
 
-    /** Takes over a consumer of the connection whose token the login showed. */
+    /** Takes over a consumer of the earlier connection whose resume token the login presented. */
     Future<SubscribeResult> resume(String queue, int prefetchCount, int prefetchBytes, Resumption from);
 
-    /** @param outcome null for an ack @param delayMs for a requeue */
+    /**
+     * Settles pushed deliveries.
+     *
+     * @param outcome null for an ack
+     * @param delayMs the delay of a requeue
+     */
     default void settle(int handle, @Nullable Outcome outcome, long delayMs, Ranges tags) {
         settle(handle, outcome, RequeueReason.NONE, delayMs, tags);
     }
 
-    /** @param reason for a requeue; any other than {@code NONE} replaces the delay */
+    /**
+     * Settles pushed deliveries.
+     *
+     * @param reason the reason for a requeue; any other than {@code NONE} replaces the delay
+     */
     void settle(int handle, @Nullable Outcome outcome, RequeueReason reason, long delayMs, Ranges tags);
 
     /** Sends the acks that the node has delayed to their shard. Only a client with {@code DELAYED_ACKS} has any. */
     void flushAcks(int handle);
 
     /**
-     * @param response gets the last tag of the earlier prefetch; nothing if it is replaced, or the consumer ends.
-     *     Without one, a refusal for the tenant's quota is told as {@link ClientLink#throttled}
+     * Changes a consumer's prefetch.
+     *
+     * @param response completes with the last tag that was delivered under the earlier prefetch. It never completes if
+     *     a later change replaces this one, or the consumer ends. If it is null, a refusal for the tenant's quota is
+     *     reported to {@link ClientLink#throttled}
      */
     void setPrefetch(int handle, PrefetchRequest wish, @Nullable Promise<Long> response);
 
@@ -135,47 +174,65 @@ public interface Operations {
         return response.future();
     }
 
-    /** @param delete whether its durable subscription ends too */
+    /**
+     * Closes a consumer.
+     *
+     * @param delete whether its durable subscription is deleted too
+     */
     void unsubscribe(int handle, boolean delete);
 
-    /** @param name for {@link #cancelReceive}; no other waiting receive of the client may have it */
+    /**
+     * Starts a pull receive.
+     *
+     * @param name identifies it for {@link #cancelReceive}; it must be unique among the client's waiting receives
+     */
     Future<Pulled> receive(Object name, Pull pull);
 
-    /** A receive that still waits completes without messages. */
+    /** Cancels a pull receive. If it is still waiting, it completes without messages. */
     void cancelReceive(Object name);
 
     default Future<List<State>> settleReceipts(Action action, long delayMs, List<byte[]> receipts) {
         return settleReceipts(action, RequeueReason.NONE, delayMs, receipts);
     }
 
-    /** @param reason for a requeue; any other than {@code NONE} replaces the delay */
+    /**
+     * Settles pulled messages by their receipts.
+     *
+     * @param reason the reason for a requeue; any other than {@code NONE} replaces the delay
+     */
     Future<List<State>> settleReceipts(Action action, RequeueReason reason, long delayMs, List<byte[]> receipts);
 
     Future<Page> browse(String queue, long after, int maxMessages, String where);
 
-    /** @param conditions bits of {@link DeclareAction} */
+    /**
+     * Applies a {@link DeclareAction} to a queue.
+     *
+     * @param conditions the condition bits that {@link DeclareAction} defines
+     */
     Future<DeclareResult> declare(DeclareAction action, String queue, int conditions, LocalQueueSpec spec);
 
     Future<Void> changeRouting(String group, RoutingChange change);
 
+    /** Claims the session state of a client id in a queue group for this connection. */
     Future<SessionState> claim(String group, String clientId, ClaimMode mode, long expiryMs, @Nullable Will will);
 
-    /** Changes take effect in the order of the calls. */
+    /** Changes the connection's session state in a queue group. Changes take effect in the order of the calls. */
     Future<Void> changeSessionState(String group, SessionStateChange change);
 
-    /** A step of one of Kafka's transactions. After {@code UNAVAILABLE}, it may have been applied. */
+    /** Performs one step of a Kafka transaction. After {@code UNAVAILABLE}, the step may have been applied. */
     Future<StepOutcome> transact(String group, TransactionStep step);
 
     /**
      * Cancels a scheduled message, or commits or rolls back a prepared one. Such a message is published like any other,
-     * with a {@link io.sluice.protocol.Deferral}. Needs the permission to publish to the queue. After
-     * {@code UNAVAILABLE} it may have been applied, and a repeat tells.
+     * with a {@link io.sluice.protocol.Deferral}. Requires the permission to publish to the queue. After
+     * {@code UNAVAILABLE} the decision may have been applied; repeat the call to find out.
      *
-     * @param token random, and the same in each repeat. With it, a late repeat spares a newer message
+     * @param token a random number that is the same in each repeat. It keeps a late repeat from affecting a newer
+     *     message with the same id
      */
     Future<DeferralOutcome> decide(String queue, String id, Decision decision, long token);
 
-    /** For a client without a token, whose repeat applies to the message that waits under the id at that time. */
+    /** Decides for a client that has no token. A repeat applies to whichever message has the id at that time. */
     default Future<DeferralOutcome> decide(String queue, String id, Decision decision) {
         return decide(queue, id, decision, ThreadLocalRandom.current().nextLong());
     }
@@ -188,23 +245,28 @@ public interface Operations {
     Future<DeferredPage> listDeferred(String queue, boolean prepared, String after, int maxMessages);
 
     /**
-     * Takes overdue prepared messages that this client's API key has published in the group under this owner. The
-     * client is to decide each; until {@link io.sluice.protocol.Deferral#CHECK_INTERVAL_MS} has passed, no other gets
-     * it. It does not wait, and logs nothing if none is overdue.
+     * Returns overdue prepared messages that this client's API key has published in the queue group under this owner.
+     * The client should decide each of them. No other client gets them until
+     * {@link io.sluice.protocol.Deferral#CHECK_INTERVAL_MS} has passed. The call does not wait for messages, and logs
+     * nothing if none is overdue.
      */
     Future<List<DeferredPage.Item>> checkPrepared(String group, String owner, int maxMessages);
 
-    /** Completes at once, with the address to which others send this client's replies. */
+    /** Lets the client receive replies. Completes at once, with the address to which other clients send them. */
     Future<String> openReplies();
 
-    /** @param confirmed whether to complete only when the asking connection has the reply, or is gone */
+    /**
+     * Sends a reply to the connection that has this address.
+     *
+     * @param confirmed whether to complete only when that connection has received the reply, or has ended
+     */
     Future<Void> reply(String address, ByteBuffer message, boolean confirmed);
 
     /**
      * Finds a durable subscription by its name, in the topics that the client may consume. Each topic that is searched
-     * costs an operation.
+     * counts as one operation of the tenant.
      *
-     * @param likelyQueue is searched first, or empty
+     * @param likelyQueue the topic to search first, or empty
      */
     Future<Optional<FoundSubscription>> findSubscription(String name, String likelyQueue);
 

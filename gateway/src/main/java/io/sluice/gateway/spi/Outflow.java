@@ -3,37 +3,38 @@ package io.sluice.gateway.spi;
 import io.vertx.core.Future;
 
 /**
- * Charges a connection for the output that its socket has not taken. A protocol announces each write to it.
+ * Charges a connection for the output that its socket has not accepted yet. A protocol reports each write to it.
  *
- * <p><em>Confined to:</em> the connection's event loop.
+ * <p>Output is either a <em>delivery</em> of messages, or a <em>response</em> such as a confirm or an error.
+ * <em>Confined to:</em> the connection's event loop.
  */
 public interface Outflow {
-    /** @param task called after {@link #writable()} has answered false and there is room again */
+    /** Sets the task that runs when the connection becomes writable again, after {@link #writable()} returned false. */
     void whenWritable(Runnable task);
 
-    /** @param task hands writes that the wire holds back to the socket, so that they do not count as unread */
+    /** Sets the task that flushes the wire's buffered writes to the socket, so that they do not count as unread. */
     void flushBy(Runnable task);
 
-    /** Runs the task once the socket has taken all that was announced so far. Only one task may wait. */
+    /** Runs the task when the socket has accepted all output that was reported so far. Only one task may wait. */
     void whenTaken(Runnable task);
 
-    /** Whether the socket has not taken all that was written. */
+    /** Returns whether the socket has yet to accept some of the written output. */
     boolean isBehind();
 
     boolean writable();
 
-    /** Of all writes that the socket has taken, without answers. */
+    /** Returns the total size of the deliveries that the socket has accepted. */
     long deliveredBytes();
 
-    /** An answer is to be written. */
+    /** Charges a response that the protocol has added to its buffered output. */
     void answer(long bytes);
 
-    /** Messages are to be written. */
+    /** Charges a delivery that the protocol has added to its buffered output. */
     void deliver(long bytes);
 
-    /** Everything since the last call is being written. */
+    /** Reports that all output since the last call is being written. It stays charged until {@code done} completes. */
     void wrote(Future<Void> done);
 
-    /** An answer is being written by itself, before what gathers. */
+    /** Charges a response that is being written separately, ahead of the buffered output. */
     void wroteAnswer(long bytes, Future<Void> done);
 }

@@ -7,66 +7,79 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * A client as the node counts it: its address, its place among the sessions, and its memory.
+ * The remote end of a connection, for which the node accounts: its address, its slot among the node's sessions, and its
+ * memory.
  *
- * <p>The gateway implements it; a protocol only passes it on. <em>Confined to:</em> the connection's event loop.
+ * <p>The gateway implements this interface, and a protocol only passes it on. <em>Confined to:</em> the connection's
+ * event loop.
  */
 public interface Peer {
-    /** Address of the client without its port, for limits per address and for logs. */
+    /** Returns the client's address without its port, for the limits per address and for logs. */
     String remoteHost();
 
-    /** The chain that the client showed in the TLS handshake, its own first; or none. It is checked at login. */
+    /**
+     * Returns the certificate chain that the client presented in the TLS handshake, with its own certificate first. The
+     * list is empty if it presented none. The chain is verified at the login.
+     */
     default List<X509Certificate> certificates() {
         return List.of();
     }
 
-    /** Whether it came to a TCP port with TLS. */
+    /** Returns whether the client connected to a TCP port with TLS. */
     default boolean hasTls() {
         return false;
     }
 
-    /** The client logged in; false if the node has no room for another session of its tenant. */
+    /**
+     * Counts the client as a session of this tenant. Returns false if the tenant may have no more sessions on this
+     * node.
+     */
     boolean login(long tenantId, int weight);
 
-    /** What is held for the client. */
+    /** Returns the accounts of the memory that is buffered for the client. */
     ConnectionMemory memory();
 
-    /** An empty buffer for what the client will be sent. The caller charges it, and must release or write it. */
+    /** Allocates an empty buffer for output to the client. The caller charges it, and must release or write it. */
     default ByteBuf buffer(int bytes) {
         return Unpooled.buffer(bytes);
     }
 
-    /** The heap that its socket takes; 0 if it has none of its own. */
+    /** Returns the heap that the client's socket uses, or 0 if it has no socket of its own. */
     default int socketBytes() {
         return 0;
     }
 
-    /** Charges HTTP answers that the client has not read yet; less than 0 gives back. */
+    /** Charges output that the client has not read yet, such as an HTTP response. A negative number releases bytes. */
     default void chargeUnsent(long bytes) {
         memory().unsent().add(bytes);
     }
 
-    /** A number that changes whenever the client's socket takes a part of a message; 0 if it has no socket. */
+    /**
+     * Returns a number that changes whenever the client's socket accepts a part of a message; 0 if it has no socket.
+     */
     default long outputProgress() {
         return 0;
     }
 
-    /** For a {@code Reservation} of what grows out of the client's bytes. */
+    /** Returns the account from which a {@code Reservation} takes memory to expand the client's input. */
     default GrowthCharge inputGrowth() {
         return new GrowthCharge(memory().inputGrowth());
     }
 
-    /** For a {@code Reservation} of what grows on its way to the client. */
+    /** Returns the account from which a {@code Reservation} takes memory to expand messages for the client. */
     default GrowthCharge outputGrowth() {
         return new GrowthCharge(memory().outputGrowth());
     }
 
-    /** Charges what the protocol holds of what the client sent. */
+    /** Returns the account for the client's input that the protocol buffers. */
     Inflow inflow();
 
-    /** Whether what the client sends is read. While it is not, the client cannot be heard. */
+    /** Returns whether the node reads the client's input. While it does not, the client's heartbeats cannot arrive. */
     boolean isRead();
 
-    /** Whether the client takes what it is sent; {@link ClientConnection#writable()} follows a {@code false}. */
+    /**
+     * Returns whether the client keeps up with its output. After {@code false}, {@link ClientConnection#writable()} is
+     * called when it has caught up.
+     */
     boolean writable();
 }

@@ -1,16 +1,23 @@
 package io.sluice.gateway.spi;
 
-/** The publish rates of groups, queues and keys for one client. <em>Confined to:</em> the client's event loop. */
+/**
+ * Applies the limit rules of queue groups, queues and API keys to the publishes of one client. <em>Confined to:</em>
+ * the connection's event loop.
+ */
 public interface PublishRules {
-    /** Whether the queue has an enforced rate of its own. @param address {@code group/queue} */
+    /**
+     * Returns whether the queue has an enforced publish rate of its own.
+     *
+     * @param address {@code group/queue}
+     */
     boolean throttlesQueue(String address);
 
-    /** Whether the publish must wait; then {@code retry} is called in its turn. */
+    /** Returns whether a rule delays the publish. If so, {@code retry} runs when it should be offered again. */
     boolean holds(String group, BufferedPublish publish, Runnable retry);
 
-    /** Drops a retry that is no longer needed. */
+    /** Cancels a retry that is no longer needed. */
     void forget(Runnable waiter);
 
-    /** The size of a batch that begins with this publish. */
+    /** Returns the maximum size of a batch that begins with this publish. */
     ClientConnection.BatchLimit step(String group, BufferedPublish first);
 }

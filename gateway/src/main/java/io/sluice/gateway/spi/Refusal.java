@@ -9,21 +9,24 @@ import io.vertx.core.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Why something was refused, or has ended. It is a value without a stack trace, and can fail a future. */
+/**
+ * The reason why a request was refused, or why a producer, consumer or connection has ended. It has no stack trace, so
+ * it is cheap to throw or to fail a future with.
+ */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     public final ErrorCode code;
 
-    /** For people. Code decides by {@link #code} and {@link #why}. */
+    /** The text for people. Code must decide by {@link #code} and {@link #why} instead. */
     public final String reason;
 
-    /** 0 where waiting does not help. */
+    /** The time after which a retry may succeed; 0 if waiting does not help. */
     public final int retryAfterMs;
 
     public final RefusalCause why;
 
-    /** Whether a rate of the tenant refused, so that the same request will pass in its turn. */
+    /** Whether a rate limit of the tenant caused the refusal, so that the same request will succeed later. */
     public final boolean ofRate;
 
     public Refusal(ErrorCode code, String reason, long retryAfterMs, RefusalCause why) {
@@ -57,17 +60,17 @@ public final class Refusal extends RuntimeException {
         return new Refusal(failed.code(), failed.explanation(), 0, failed.cause());
     }
 
-    /** Whether the heap account refused. That lasts until the tenant frees something. */
+    /** Returns whether the heap account caused the refusal. That lasts until the tenant frees some heap. */
     public boolean lacksHeap() {
         return why == RefusalCause.NO_HEAP;
     }
 
-    /** Whether a batch may be stored already, and its producer's history was evicted since. */
+    /** Returns whether the batch may already be stored, and its producer's history has been evicted since. */
     public boolean isOfEvictedProducer() {
         return why == RefusalCause.EVICTED_PRODUCER;
     }
 
-    /** Whether the shard has repeated an earlier rejection, of which it knows only the code. */
+    /** Returns whether the shard has repeated an earlier rejection, of which it recorded only the code. */
     public boolean lacksCause() {
         return why == RefusalCause.REJECTED_BEFORE;
     }
@@ -76,12 +79,16 @@ public final class Refusal extends RuntimeException {
         return cause instanceof Refusal refusal && refusal.code == code;
     }
 
-    /** For {@link Future#recover}: handles one code, and passes other failures on. */
+    /**
+     * Returns a function for {@link Future#recover} that handles refusals with this code, and passes other failures on.
+     */
     public static <T> Function<Throwable, Future<T>> on(ErrorCode code, Supplier<Future<T>> instead) {
         return cause -> is(cause, code) ? instead.get() : Future.failedFuture(cause);
     }
 
-    /** For any use of scheduled or prepared messages while a node of an earlier format runs. */
+    /**
+     * Returns the refusal for any use of scheduled or prepared messages while the format version does not allow them.
+     */
     public static Refusal deferralsTooNew() {
         return of(
                 ErrorCode.FORBIDDEN,

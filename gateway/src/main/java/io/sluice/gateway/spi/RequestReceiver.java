@@ -2,16 +2,17 @@ package io.sluice.gateway.spi;
 
 import io.vertx.core.buffer.Buffer;
 
-/** Takes one HTTP request, whose body the gateway gathers. <em>Confined to:</em> the connection's event loop. */
+/** Receives one HTTP request, whose body the gateway buffers. <em>Confined to:</em> the connection's event loop. */
 @FunctionalInterface
 public interface RequestReceiver {
-    /** The next part of the body came; it must not be kept. */
+    /** Called with the next part of the body. The receiver must not keep the buffer. */
     default void read(Buffer part) {}
 
     /**
-     * The request is whole: the protocol answers it, now or later.
+     * Called when the whole request has arrived. The protocol responds to it, now or later.
      *
-     * @param body charged until this returns; what is kept of it is for the {@link Peer}'s {@link Inflow}
+     * @param body the gateway charges it until this method returns. The protocol must charge what it keeps to the
+     *     {@link Peer}'s {@link Inflow}
      */
     void end(Buffer body);
 }

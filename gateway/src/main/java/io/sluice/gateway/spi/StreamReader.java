@@ -10,26 +10,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads streams by offset, for a protocol whose clients keep their own places. It needs no subscription, and applies
- * the tenant's rates, turns and memory. Offsets begin at 1. Futures fail only if the session ends. Calls that wait
- * for the same stream share one request to its shard, so a protocol needs no polling of its own.
+ * Reads streams by offset, for a protocol whose clients track their own offsets. It needs no subscription, and applies
+ * the tenant's rate limits, fair queuing and memory limits. Offsets begin at 1. Futures fail only if the session ends.
+ * Calls that wait for the same stream share one request to its shard, so a protocol needs no polling of its own.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface StreamReader {
-    /** As the time of a {@link Search}: only the first offset, the end offset and the size are wanted. */
+    /** The time of a {@link Search} that requests only the stream's first offset, end offset and size. */
     long NO_TIME = StreamRead.NO_TIME;
 
-    /** As the time of a {@link Search}: the first message with the stream's greatest timestamp is wanted. */
+    /** The time of a {@link Search} for the first message with the stream's greatest timestamp. */
     long GREATEST_TIME = StreamRead.GREATEST_TIME;
 
     /**
-     * Waits until the streams have {@code minBytes}, and gives some of their messages to a sink. Streams take turns
-     * from one call to the next. Only one call may be open. Needs the permission {@code consume}.
+     * Waits until the streams have {@code minBytes}, and passes some of their messages to a sink. Successive calls
+     * serve the streams in rotation. Only one call may be open. Requires the permission {@code consume}.
      *
-     * @param maxBytes approximate; the first message may exceed it, and that of its stream
-     * @param sinks a sink may be filled ahead and returned by the next call, if that has the same limits. So it must
-     *     depend on nothing else of this call
+     * @param maxBytes an approximate limit; the first message may exceed it, and also the limit of its stream
+     * @param sinks creates the sinks. A sink may be filled ahead of time and returned by the next call, if that call
+     *     has the same limits. So a sink must depend on nothing else of this call
      */
     Future<Polled> poll(List<From> streams, int minBytes, int maxBytes, int waitMs, Supplier<Sink> sinks);
 
@@ -45,13 +45,17 @@ public interface StreamReader {
      */
     Future<Void> awaitCreation(QueueAddress stream, int waitMs);
 
-    /** Tells where a poll would begin, but reads and counts no message. Needs the permission {@code consume}. */
+    /**
+     * Returns the offsets at which a poll would begin, without reading or counting a message. Requires the permission
+     * {@code consume}.
+     */
     Future<Place> look(From stream);
 
     /**
-     * Tells the listener whenever a poll is held back by a rate, by a lack of memory, or by a shard without a leader.
+     * Sets the listener that is called whenever a poll is delayed by a rate limit, a shortage of memory, or a shard
+     * without a leader. It replaces the previous listener.
      *
-     * @param listener gets about how many ms that will last at least; it replaces the former one
+     * @param listener receives an estimate of the minimum delay, in ms
      */
     void whenHeld(LongConsumer listener);
 
@@ -62,11 +66,13 @@ public interface StreamReader {
     Future<List<Place>> find(List<Search> searches);
 
     /**
+     * A stream to read, and the offset at which to begin.
+     *
      * @param stream a partition, or a stream without partitions
-     * @param queueId the id that it must have
-     * @param uncommitted whether it reads open and aborted records too
-     * @param compressed whether the sink wants to compress its messages; see {@link Sink#allowCompression}
-     * @param maxCount the most messages that a poll reads of it
+     * @param queueId the id that the stream must have
+     * @param uncommitted whether to read the records of open and aborted transactions too
+     * @param compressed whether the sink will compress these messages; see {@link Sink#allowCompression}
+     * @param maxCount the maximum number of messages that one poll reads from this stream
      */
     record From(
             QueueAddress stream,
@@ -76,44 +82,52 @@ public interface StreamReader {
             boolean uncommitted,
             boolean compressed,
             int maxCount) {
-        /** For any number of messages. */
+        /** Reads any number of messages. */
         public From(
                 QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted, boolean compressed) {
             this(stream, queueId, offset, maxBytes, uncommitted, compressed, Integer.MAX_VALUE);
         }
 
-        /** Without compression. */
+        /** Reads any number of messages, without compression. */
         public From(QueueAddress stream, long queueId, long offset, int maxBytes, boolean uncommitted) {
             this(stream, queueId, offset, maxBytes, uncommitted, false);
         }
 
-        /** For committed messages. */
+        /** Reads any number of committed messages, without compression. */
         public From(QueueAddress stream, long queueId, long offset, int maxBytes) {
             this(stream, queueId, offset, maxBytes, false);
         }
     }
 
-    /** Asks for the first message whose own timestamp, or else its time of publishing, is at least {@code timeMs}. */
+    /**
+     * A search for the first message whose timestamp is at least {@code timeMs}. For a message without a timestamp of
+     * its own, its time of publishing counts.
+     */
     record Search(QueueAddress stream, long timeMs, boolean uncommitted) {
-        /** Among committed messages. */
+        /** Searches only the committed messages. */
         public Search(QueueAddress stream, long timeMs) {
             this(stream, timeMs, false);
         }
     }
 
     /**
-     * @param places in the order of the request
-     * @param throttleMs how long a rate still holds back an empty poll
-     * @param filled has the messages, and is the caller's now; null without any
+     * The result of a poll.
+     *
+     * @param places the offsets of each stream, in the order of the request
+     * @param throttleMs for an empty poll, how much longer a rate limit will delay reads
+     * @param filled the sink with the messages, which the caller now owns; null if there are no messages
      */
     record Polled(
             List<Place> places, int throttleMs, @Nullable Sink filled) {}
 
     /**
-     * @param offset of the first message from the wanted offset or time on; the end if there is none
-     * @param timeMs of the message that a search found, else {@link #NO_TIME}
-     * @param storedBytes of all messages of the stream, after a search without a time, else 0
-     * @param stableOffset the first one of an unfinished transaction, else the end
+     * The status and offsets of one stream, as the result of a poll or search.
+     *
+     * @param offset the offset of the first message at or after the requested offset or time; the end offset if there
+     *     is none
+     * @param timeMs the timestamp of the message that a search found; otherwise {@link #NO_TIME}
+     * @param storedBytes the size of all messages of the stream after a search without a time; otherwise 0
+     * @param stableOffset the first offset of an unfinished transaction; the end offset if there is none
      */
     record Place(
             Status status,
@@ -127,7 +141,7 @@ public interface StreamReader {
             return new Place(refusal, 0, 0, 0, NO_TIME, 0, 0);
         }
 
-        /** How far a reader gets. */
+        /** Returns the offset at which a reader stops. */
         public long end(boolean uncommitted) {
             return uncommitted ? endOffset : stableOffset;
         }
@@ -135,52 +149,54 @@ public interface StreamReader {
 
     enum Status {
         OK,
-        /** Certain, whichever replica said so. */
+        /** The offset is outside the stream. This is certain, whichever replica reported it. */
         OUT_OF_RANGE,
         NOT_FOUND,
         FORBIDDEN,
-        /** Its shard has no leader, or it moves: ask again. */
+        /** The stream's shard has no leader, or its queue group is moving. The caller should retry. */
         UNAVAILABLE
     }
 
     /**
-     * Turns the messages of one read into what the client is sent. It gets one stream after the other, each by rising
-     * offsets.
+     * Converts the messages of one read into the client's format. It receives one stream after the other, each in
+     * ascending order of offsets.
      *
      * <p><em>Confined to:</em> one thread at a time. A large read calls {@link #take} and {@link #end} on a worker.
      */
     interface Sink {
-        /** About so many bytes follow. */
+        /** Announces the approximate size of the messages that follow. */
         void expect(int bytes);
 
         /**
-         * Promises that {@link #take} and {@link #end} run only on workers. It follows {@link #expect} if the streams
-         * that want compression have enough bytes for a change of threads.
+         * Guarantees that {@link #take} and {@link #end} run only on workers. It is called after {@link #expect} if the
+         * streams that request compression have enough bytes to justify a change of threads.
          */
         default void allowCompression() {}
 
         /**
-         * Returns how many of the messages it took. After fewer than all, it gets no more of that stream.
+         * Converts messages, and returns how many of them the sink accepted. If that is fewer than all, the sink
+         * receives no more messages of this stream.
          *
-         * @param messages with consecutive offsets, from position 0 to the limit
+         * @param messages messages with consecutive offsets, from position 0 to the limit
          */
         int take(From stream, long offset, long publishedMs, ByteBuffer messages);
 
         /**
-         * On the event loop, after it has stopped at a compressed message, which it then gets again. Reserves what the
-         * messages grow to. After false, {@code retry} runs when there is memory.
+         * Reserves the memory for decompressing messages. It is called on the event loop after the sink has stopped at
+         * a compressed message, which the sink then receives again. If it returns false, {@code retry} runs when memory
+         * is available.
          *
-         * @param firstBytes it must have these; 0 unless it has taken nothing yet
-         * @param laterBytes it takes as many of these as are free
+         * @param firstBytes the bytes that must be reserved; 0 if the sink has already accepted a message
+         * @param laterBytes further bytes, of which the sink reserves as many as are free
          */
         default boolean reserve(long firstBytes, long laterBytes, Runnable retry) {
             return true;
         }
 
-        /** No more follow. */
+        /** Called after the last message. */
         void end();
 
-        /** No poll will return it. */
+        /** Called when no poll will return this sink, so that it can release its memory. */
         void drop();
     }
 }

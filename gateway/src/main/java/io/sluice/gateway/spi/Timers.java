@@ -1,18 +1,18 @@
 package io.sluice.gateway.spi;
 
-/** Timers of one event loop, behind an interface so that flow can be tested without waiting. */
+/** The clock and timers of one event loop. It is an interface so that tests can control the time. */
 public interface Timers {
-    /** Monotonic time in ns. */
+    /** Returns the monotonic time in ns. */
     long nowNs();
 
-    /** The same time in ms. */
+    /** Returns the monotonic time in ms. */
     default long nowMs() {
         return Math.floorDiv(nowNs(), 1_000_000);
     }
 
     /**
-     * Runs a task on this loop after at least {@code delayMs}. With 0 it runs once the loop has looked for what its
-     * clients sent.
+     * Runs a task on this event loop after at least {@code delayMs}. With a delay of 0, the task runs after the event
+     * loop has checked its sockets for input.
      */
     void after(long delayMs, Runnable task);
 }

@@ -4,30 +4,33 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 
 /**
- * A client's socket or WebSocket. TLS, the limits before login, pings and the memory of incomplete WebSocket messages
- * are taken care of.
+ * A client's TCP socket or WebSocket. The gateway handles TLS, the limits before the login, pings, and the memory of
+ * incomplete WebSocket messages.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface Wire extends Peer {
-    /** What a client may send until it has logged in, on any protocol. A JWT with 200 groups takes 12 kB and more. */
+    /** How much a client of any protocol may send before it has logged in. A JWT with 200 groups has 12 kB or more. */
     int MAX_BYTES_BEFORE_LOGIN = 32 * 1024;
 
-    /** What a client is told that sends more. */
+    /** The error text for a client that sends more. */
     String TOO_MUCH_BEFORE_LOGIN = "more than " + MAX_BYTES_BEFORE_LOGIN + " bytes came before a valid CONNECT";
 
-    /** The subprotocol of a WebSocket; empty for a socket. */
+    /** Returns the subprotocol of a WebSocket, or empty for a TCP socket. */
     String subprotocol();
 
-    /** The path and query that a WebSocket was opened with; empty for a socket. It may hold a secret: never log it. */
+    /**
+     * Returns the path and query with which a WebSocket was opened, or empty for a TCP socket. It may contain a secret,
+     * so never log it.
+     */
     default String uri() {
         return "";
     }
 
-    /** Hands over what the client sends from now on. Call it once, before {@link LoopProtocol#accept} returns. */
+    /** Starts passing the client's input to the receiver. Call it once, before {@link LoopProtocol#accept} returns. */
     void open(ClientConnection connection, WireReceiver receiver);
 
-    /** Charges what the client was sent and has not taken; each write is announced to it. */
+    /** Returns the account for output that the socket has not accepted yet. Report each write to it. */
     Outflow outflow();
 
     @Override
@@ -40,44 +43,51 @@ public interface Wire extends Peer {
         return outflow().deliveredBytes();
     }
 
-    /** An empty buffer that {@link #write} takes over. */
+    /** Allocates an empty buffer to pass to {@link #write}, which takes ownership of it. */
     @Override
     ByteBuf buffer(int bytes);
 
     /**
-     * Writes and releases; a WebSocket sends it as one binary message. The future completes when the operating system
-     * has taken the bytes, or fails.
+     * Writes the buffer and releases it. A WebSocket sends it as one binary message. The future completes when the
+     * operating system has accepted the bytes, or fails.
      */
     Future<Void> write(ByteBuf bytes);
 
-    /** Writes one text message; only a WebSocket can. */
+    /** Writes one text message. Only a WebSocket supports this. */
     default Future<Void> write(String text) {
         throw new IllegalStateException("a socket has no text messages");
     }
 
-    /** Has the client show that it is alive, where the transport can ask by itself. */
+    /** Sends a ping that the client must respond to. Does nothing if the transport has no pings of its own. */
     default Future<Void> ping() {
         return Future.succeededFuture();
     }
 
     /**
-     * Whether to read from the socket; it reads until told otherwise. It may be stopped for several reasons: then it
-     * reads on when each of them is over.
+     * Stops or resumes reading from the socket, which is read initially. Reading may be stopped for several reasons at
+     * once, and resumes when each of them has ended.
      */
     void read(boolean on);
 
     /** Sets the one listener that runs when {@link #isRead} may have changed. It must not call {@link #read}. */
     void whenReadingChanges(Runnable listener);
 
-    /** Closes after what was written. @param reason what the client did wrong, told where there is a way; or empty */
+    /**
+     * Closes the connection after the written output.
+     *
+     * @param reason what the client did wrong, or empty; the client receives it if the transport can carry it
+     */
     void close(String reason);
 
-    /** Closes at once. */
+    /** Closes the connection at once. */
     void abort();
 
-    /** Over TCP, a failed write then closes the socket only after all that has arrived was read. */
+    /** Makes a failed write close a TCP socket only after all input that has arrived has been read. */
     default void readToEnd() {}
 
-    /** Over TCP, the client reads the end of the stream, and may still write. Only after {@link #readToEnd}. */
+    /**
+     * Shuts down the output of a TCP socket. The client reads the end of the stream, and may still write. Call it only
+     * after {@link #readToEnd}.
+     */
     default void endOutput() {}
 }

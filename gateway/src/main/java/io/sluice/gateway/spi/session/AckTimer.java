@@ -6,24 +6,26 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Times a consumer's oldest unacked message, and counts only time in which the client can work on it. The timer
- * restarts
+ * Times out a consumer's oldest unacked message. It counts only the time in which the client can work on that message,
+ * so the timer restarts
  *
  * <ul>
  *   <li>when another message becomes the oldest;
- *   <li>when the client settles an earlier message, which it had lost without knowing;
- *   <li>while the node holds the client back, for at most {@link #MAX_HELD_TIMEOUTS} timeouts or {@link #MIN_HELD_MS}.
+ *   <li>when the client settles an earlier message, which had already been requeued;
+ *   <li>while a hold delays the client, for at most {@link #MAX_HELD_TIMEOUTS} timeouts or {@link #MIN_HELD_MS},
+ *       whichever is longer.
  * </ul>
  *
- * <p>After a timeout the client may still be busy with the late message, so none expires during a <em>grace</em>.
- * A client that settles nothing gets only one. <em>Confined to:</em> one event loop.
+ * <p>After a timeout the client may still be busy with the late message, so no other message times out during a
+ * <em>grace period</em>. A client that settles nothing gets only one grace period. <em>Confined to:</em> one event
+ * loop.
  */
 public final class AckTimer {
     public static final int GRACE_TIMEOUTS = 5;
     public static final int MAX_HELD_TIMEOUTS = 10;
     public static final int MIN_HELD_MS = 60_000;
 
-    /** Timers cannot be cancelled, and keep their connection in memory. */
+    /** The longest delay of one timer. Timers cannot be cancelled, and keep their connection in memory. */
     private static final int STEP_MS = 1_000;
 
     private static final long NO_GRACE = Long.MIN_VALUE;
@@ -38,15 +40,16 @@ public final class AckTimer {
 
     private long notBeforeMs = Long.MIN_VALUE;
     private long graceEndMs = NO_GRACE;
-    /** The message whose settlement ends the grace; 0 if any does. */
+    /** The tag of the message whose settlement ends the grace period; 0 if any settlement ends it. */
     private long lateTag;
 
     private boolean settledSinceGrace = true;
     private boolean armed;
 
     /**
-     * @param msSinceHeld how long ago the node last held the client back; 0 if it does so now
-     * @param expired gets the tag; it must call {@link #watch} with another one, or {@link #expireAgainIn}
+     * @param msSinceHeld supplies the time since a hold last delayed the client; 0 if one does so now
+     * @param expired receives the tag of a message that has timed out. It must call {@link #watch} with another tag, or
+     *     {@link #expireAgainIn}
      */
     public AckTimer(Timers timers, LongSupplier msSinceHeld, LongConsumer expired) {
         this.timers = timers;
@@ -58,12 +61,16 @@ public final class AckTimer {
         return Math.floorDiv(timers.nowNs(), 1_000_000);
     }
 
-    /** The tag of the timed message, or 0. */
+    /** Returns the tag of the timed message, or 0. */
     public long tag() {
         return tag;
     }
 
-    /** @param oldestTag 0 if the client has no message. A new one does not expire before {@link #enforce}. */
+    /**
+     * Sets the message to time. A new message does not time out before {@link #enforce} is called.
+     *
+     * @param oldestTag 0 if the client has no unacked message
+     */
     public void watch(long oldestTag) {
         if (oldestTag != tag) {
             tag = oldestTag;
@@ -77,7 +84,7 @@ public final class AckTimer {
         sinceMs = tag == 0 ? 0 : nowMs();
     }
 
-    /** Lets the timed message expire. The time since {@link #watch} counts. */
+    /** Sets the timeout of the timed message. The time since {@link #watch} counts towards it. */
     public void enforce(long ms) {
         timeoutMs = tag == 0 ? 0 : ms;
         if (timeoutMs > 0 && !armed) {
@@ -89,7 +96,7 @@ public final class AckTimer {
         notBeforeMs = nowMs() + ms;
     }
 
-    /** The client has settled these tags. Call it before {@link #watch}. */
+    /** Records that the client has settled these tags. Call it before {@link #watch}. */
     public void settled(long firstTag, long lastTag) {
         settledSinceGrace = true;
         if (lateTag == 0 || (firstTag <= lateTag && lateTag <= lastTag)) {
@@ -101,9 +108,10 @@ public final class AckTimer {
     }
 
     /**
-     * The expired message is taken from the client. Call it before {@link #watch}.
+     * Begins the grace period, because the timed-out message is being requeued. Call it before {@link #watch}.
      *
-     * @param holdsKey whether the late job can hold up further messages although the client settles others
+     * @param holdsKey whether the client's work on that message can block further messages, even while it settles
+     *     others
      */
     public void beginGrace(boolean holdsKey) {
         if (settledSinceGrace) {
@@ -113,31 +121,31 @@ public final class AckTimer {
         }
     }
 
-    /** Whether the client has settled nothing since it last lost a message. It may be hung. */
+    /** Returns whether the client has settled nothing since its last timeout. Such a client may be hung. */
     public boolean isSilent() {
         return !settledSinceGrace;
     }
 
-    /** The reason with which the expired message is requeued. Call it before {@link #beginGrace}. */
+    /** Returns the reason with which the timed-out message is requeued. Call it before {@link #beginGrace}. */
     public RequeueReason requeueReason() {
         return isSilent() ? RequeueReason.TIMED_OUT_AGAIN : RequeueReason.TIMED_OUT;
     }
 
-    /** Another timer has taken a message from the same client, and gives it this grace. */
+    /** Applies a grace period that began when another timer requeued a message of the same client. */
     public void shareGrace(long ms) {
         settledSinceGrace = false;
         graceEndMs = Math.max(graceEndMs, nowMs() + ms);
         lateTag = 0;
     }
 
-    /** Continues the grace of the consumer that this one replaces. The late message can no longer be settled. */
+    /** Continues the grace period of the consumer that this one replaces. The late message can no longer be settled. */
     public void inheritGrace(AckTimer earlier) {
         graceEndMs = earlier.graceEndMs;
         settledSinceGrace = earlier.settledSinceGrace;
         lateTag = Long.MAX_VALUE;
     }
 
-    /** The most that holds add to such a timeout. */
+    /** Returns the maximum time by which holds extend this timeout. */
     public static long maxHeldMs(long timeoutMs) {
         return Math.max(MIN_HELD_MS, MAX_HELD_TIMEOUTS * timeoutMs);
     }

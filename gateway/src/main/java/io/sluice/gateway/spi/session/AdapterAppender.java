@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the batches of one client to streams, and tells their offsets. It has a producer for each queue group, and
- * holds no batch back: the adapter asks {@link #isReady} first.
+ * Appends the batches of one client to streams, and reports their offsets. It has one producer for each queue group. It
+ * buffers no batches, so the adapter must call {@link #isReady} before each append.
  *
- * <p><em>Confined to:</em> the client's event loop.
+ * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class AdapterAppender {
     private final ClientConnection core;
@@ -33,30 +33,33 @@ public final class AdapterAppender {
     private final Runnable turn;
     private final Map<String, GroupProducer> byGroup = new HashMap<>(2);
 
-    /** Hears when batches that were not ready may go. It may append only during {@link #rateAllows}. */
+    /**
+     * Is notified when a batch that was not ready may have become ready. It may append only during {@link #rateAllows}.
+     */
     public interface Listener {
-        /** It is the client's turn at a rate. The turn passes on when this returns. */
+        /** Called when a rate limit admits this client. When the call returns, the next waiting client is admitted. */
         void rateAllows();
 
-        /** A producer was opened, closed or given credit. */
+        /** Called when a producer was opened, closed or given credit. */
         void creditChanged();
 
-        /** No producer could be opened. The next {@link AdapterAppender#isReady} tries again. */
+        /** Called when no producer could be opened. The next {@link AdapterAppender#isReady} tries again. */
         void notOpened(String group, Refusal refusal);
     }
 
-    /** Told once, perhaps before the append returns. It must not append. */
+    /** Receives the outcome of one append, perhaps before the append returns. It must not append. */
     public interface Appended {
         void stored(long firstOffset);
 
-        /** The batch is stored, but its offset is not known. */
+        /** Called if the batch is stored, but its offset is unknown. */
         default void storedWithoutOffset() {
             refused(Refusal.of(ErrorCode.INTERNAL, "the batch is stored, but its offset is no longer recorded"));
         }
 
         /**
-         * {@code CONFLICT}: another sequence is due. {@code ALREADY_EXISTS}: the epoch is outdated. After
-         * {@code UNAVAILABLE} and {@code INTERNAL} the batch may be stored, and a repeat with its stamp will tell.
+         * Called if the batch was refused. {@code CONFLICT} means that the stream expects another sequence number, and
+         * {@code ALREADY_EXISTS} that the epoch is outdated. After {@code UNAVAILABLE} or {@code INTERNAL} the batch
+         * may be stored; repeat it with the same stamp to find out.
          */
         void refused(Refusal refusal);
     }
@@ -64,7 +67,7 @@ public final class AdapterAppender {
     private final class GroupProducer implements ClientProducer.Listener {
         final String group;
 
-        /** By their first sequences. */
+        /** The appends without an outcome, by their first sequence number. */
         final TreeMap<Long, Appended> unanswered = new TreeMap<>();
 
         @Nullable
@@ -113,7 +116,11 @@ public final class AdapterAppender {
         this.turn = listener::rateAllows;
     }
 
-    /** Whether credit and rates allow a batch now. If not, the listener will be told. @param bytes an estimate */
+    /**
+     * Returns whether credit and rate limits allow a batch now. If not, the listener is notified later.
+     *
+     * @param bytes an estimate of the batch's size
+     */
     public boolean isReady(QueueAddress partition, Claim claim, int count, long bytes) {
         BatchThrottle throttle = core.batchThrottle();
         if (throttle == null) {
@@ -130,7 +137,7 @@ public final class AdapterAppender {
                 && !throttle.throttlesBatch(partition, claim, count, bytes, turn);
     }
 
-    /** Whether the partition's producer is open and has credit, so that only a rate can hold a batch back. */
+    /** Returns whether the partition's producer is open and has credit, so that only a rate limit can delay a batch. */
     boolean hasCredit(QueueAddress partition) {
         GroupProducer producer = byGroup.get(partition.group());
         return producer != null && producer.open != null && producer.open.room() > 0;
@@ -142,7 +149,7 @@ public final class AdapterAppender {
         return throttle == null ? core.batchLimit() : core.batchLimit().within(throttle.ruleStep(partition));
     }
 
-    /** For how long a rate would hold a further request like that one back. */
+    /** Returns how long a rate limit would delay a further request with this partition and claim. */
     public long rateWaitMs(QueueAddress partition, Claim claim) {
         BatchThrottle throttle = core.batchThrottle();
         return throttle == null ? 0 : throttle.batchWaitMs(partition, claim);
@@ -151,7 +158,8 @@ public final class AdapterAppender {
     private GroupProducer open(String group) {
         GroupProducer producer = new GroupProducer(group);
         byGroup.put(group, producer);
-        // A producer that rejects reserves no tokens for its credit. Batches wait for the rates in isReady.
+        // A producer that rejects publishes over a rate reserves no tokens for its credit. Batches wait for the rate
+        // limits in isReady instead.
         ClientProducer.OpenRequest wish = new ClientProducer.OpenRequest(group, "", true, true);
         core.ask(session -> session.openProducer(wish, producer)).onComplete(outcome -> {
             if (outcome.cause() instanceof Refusal refusal) {
@@ -165,12 +173,16 @@ public final class AdapterAppender {
         return producer;
     }
 
-    /** Only right after {@link #isReady}. @param messages in wire form, which must not change any more */
+    /**
+     * Appends a batch. Call it only directly after {@link #isReady} returned true.
+     *
+     * @param messages in wire form; the caller must not modify them afterwards
+     */
     public void append(QueueAddress partition, Stamp stamp, int count, ByteBuffer messages, Appended outcome) {
         append(partition, stamp, null, count, messages, outcome);
     }
 
-    /** The same for a batch of a link between tenants. Its confirm has no offset. */
+    /** Appends a batch of a link between tenants, under the same conditions. Its confirm has no offset. */
     public void append(QueueAddress partition, LinkStep step, int count, ByteBuffer messages, Appended outcome) {
         append(partition, null, step, count, messages, outcome);
     }

@@ -4,19 +4,22 @@ import io.sluice.gateway.spi.ClientLink;
 import io.sluice.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 
-/** An adapter's side of an {@link AdapterSession}. It hears nothing once that has ended. */
+/**
+ * The callbacks through which an {@link AdapterSession} notifies its adapter. Once the session has ended, only
+ * {@link #close}, {@link #aborting} and {@link #abort} are called.
+ */
 public interface AdapterClient {
     default void loggedIn() {}
 
-    /** The login has failed, or the gateway ends the connection now. */
+    /** Called when the login has failed, or when the gateway ends the connection. */
     void refused(ErrorCode code, String reason);
 
-    /** The client is to go to another node. */
+    /** Called when the client should connect to another node. */
     void sentAway(ErrorCode code, String reason);
 
     default void sessionStateLost(ErrorCode code, String reason) {}
 
-    /** Too many publishes wait for credit, or there is room again. It must not publish during this call. */
+    /** Called when too many publishes wait for credit, and when that has ended. The callback must not publish. */
     default void publisherFull(boolean full) {}
 
     default void replied(long number, ByteBuffer message) {}
@@ -33,7 +36,7 @@ public interface AdapterClient {
         return false;
     }
 
-    /** This and the next two are those of {@link ClientLink}, and are also told after the end. */
+    /** See {@link ClientLink#close}. */
     void close();
 
     default void aborting() {}

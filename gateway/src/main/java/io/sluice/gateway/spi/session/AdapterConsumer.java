@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One consumer of the gateway. Once it is closing, settlements of its messages are ignored. */
+/**
+ * An adapter's handle for one open consumer. It passes on the deliveries, settles them, and changes the prefetch. Once
+ * the consumer is closing, settlements of its messages are ignored.
+ */
 public final class AdapterConsumer {
     public final Operations.SubscribeResult granted;
 
@@ -27,14 +30,14 @@ public final class AdapterConsumer {
     private Consumer<Refusal> ended = end -> {};
     private @Nullable Promise<Refusal> closed;
     private Consumer<Boolean> activeChanged = active -> {};
-    /** Null until the core has told whether this consumer is active. */
+    /** Null until the gateway has reported whether this consumer is active. */
     private @Nullable Boolean active;
 
     private long writtenTag;
     private long settleCount;
     private long appliedCount;
     private int prefetchChanges;
-    /** Adjacent acks that wait for the end of the turn; 0 for none. */
+    /** The first tag of the consecutive acks that wait for the end of the turn; 0 if none wait. */
     private long firstAck;
 
     private long lastAck;
@@ -50,15 +53,19 @@ public final class AdapterConsumer {
         control().ifPresent(core -> core.ackTiming().written(0));
     }
 
-    /** @param onEnd told also after {@link #close} */
+    /**
+     * Sets the consumer's callbacks.
+     *
+     * @param onEnd is called when the consumer has ended, also after {@link #close}
+     */
     public void listen(Consumer<ConsumerListener.Run> onDelivery, Consumer<Refusal> onEnd) {
         delivered = onDelivery;
         ended = onEnd;
     }
 
     /**
-     * Reports what {@link ConsumerListener#activeChanged} tells, and at once the latest value that has already arrived.
-     * Needs the feature {@code ACTIVE_CONSUMER}.
+     * Sets the listener for {@link ConsumerListener#activeChanged}. If a value has already arrived, the listener
+     * receives the latest one at once. Requires the feature {@code ACTIVE_CONSUMER}.
      */
     public void whenActiveChanges(Consumer<Boolean> listener) {
         activeChanged = listener;
@@ -83,10 +90,10 @@ public final class AdapterConsumer {
     }
 
     /**
-     * The client was sent a message that it must settle. The prefetch in bytes grows with these, so that the count
-     * holds.
+     * Records that the client was sent a message that it must settle. The prefetch in bytes grows with these messages,
+     * so that only the prefetch count limits the consumer.
      *
-     * @param unackedCount with this message
+     * @param unackedCount the number of unacked messages, including this one
      */
     public void written(DeliveryBuffer.Delivery<?> delivery, long unackedCount) {
         writtenTag = Math.max(writtenTag, delivery.tag());
@@ -95,8 +102,8 @@ public final class AdapterConsumer {
     }
 
     /**
-     * Each message that is {@link #written} and not settled counts as failed when this consumer ends, in order or not.
-     * None does if the node sends the client away.
+     * Makes each message that is {@link #written} and not settled count as failed when this consumer ends, whether or
+     * not the end is orderly. No message fails if the node disconnects the client.
      */
     public void failUnsettledAtEnd() {
         control().ifPresent(core -> core.failUnsettledAtEnd(() -> session.isSentAway() ? 0 : writtenTag));
@@ -116,17 +123,25 @@ public final class AdapterConsumer {
         return session.core.consumer(handle);
     }
 
-    /** What was written so far does not count for {@link #failUnsettledAtEnd}. */
+    /** Exempts the messages that were written so far from {@link #failUnsettledAtEnd}. */
     public void spareUnsettled() {
         writtenTag = 0;
     }
 
-    /** @param delayMs before it is delivered again, or {@link Nack#QUEUE_BACKOFF} */
+    /**
+     * Settles a range of tags.
+     *
+     * @param delayMs the delay before a requeued message is delivered again, or {@link Nack#QUEUE_BACKOFF}
+     */
     public void settle(TagOutcome outcome, long delayMs, long firstTag, long lastTag) {
         settle(outcome, RequeueReason.NONE, delayMs, firstTag, lastTag);
     }
 
-    /** @param reason for a requeue; any other than {@code NONE} replaces the delay */
+    /**
+     * Settles a range of tags.
+     *
+     * @param reason the reason for a requeue; any other than {@code NONE} replaces the delay
+     */
     public void settle(TagOutcome outcome, RequeueReason reason, long delayMs, long firstTag, long lastTag) {
         if (closed == null) {
             settleCount++;
@@ -135,7 +150,7 @@ public final class AdapterConsumer {
         }
     }
 
-    /** Acks at the end of the turn, together with adjacent tags. */
+    /** Acks a tag at the end of the turn, in one range with consecutive tags. */
     public void ackSoon(long tag) {
         if (firstAck == 0 || tag != lastAck + 1) {
             flushAcks();
@@ -158,7 +173,10 @@ public final class AdapterConsumer {
         return awaitNext(Promise.promise());
     }
 
-    /** As {@link #nextApplied}, but calls share one future, which waits for the newest. Use only one of the two. */
+    /**
+     * Like {@link #nextApplied}, but all calls share one future, which waits for the newest settlement. Use only one of
+     * the two methods on a consumer.
+     */
     public Future<Void> allApplied() {
         return awaitNext(awaited.isEmpty() ? Promise.promise() : awaited.removeLast().applied);
     }
@@ -194,18 +212,23 @@ public final class AdapterConsumer {
         }
     }
 
-    /** The prefetch grows up to that count as it is used. {@link Integer#MAX_VALUE} stands for no limit. */
+    /** Lets the prefetch grow up to this count as it is used. {@link Integer#MAX_VALUE} stands for no limit. */
     public void growPrefetch(int count) {
         session.core.run(core ->
                 core.setPrefetch(handle, new PrefetchRequest(count, granted.prefetchBytes(), true, false), null));
     }
 
-    /** Completes when it is in force; never if a later change replaces it, or the consumer ends. */
+    /**
+     * Changes the prefetch. The future completes when the change is effective. It never completes if a later change
+     * replaces this one, or the consumer ends.
+     */
     public Future<?> setPrefetch(int count, int bytes, boolean grows) {
         return changePrefetch(new PrefetchRequest(count, bytes, grows, false));
     }
 
-    /** As {@link #setPrefetch}, and no delivery follows. It keeps its unacked messages. */
+    /**
+     * Stops the deliveries permanently. The consumer keeps its unacked messages. Completes like {@link #setPrefetch}.
+     */
     public Future<?> stop() {
         return changePrefetch(new PrefetchRequest(0, 1, false, true));
     }
@@ -219,7 +242,11 @@ public final class AdapterConsumer {
                 : never);
     }
 
-    /** @param delete whether its durable subscription ends too */
+    /**
+     * Closes the consumer, and completes with the reason for its end.
+     *
+     * @param delete whether its durable subscription is deleted too
+     */
     public Future<Refusal> close(boolean delete) {
         flushAcks();
         if (closed == null) {

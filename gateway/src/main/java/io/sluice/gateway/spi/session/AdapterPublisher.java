@@ -14,9 +14,12 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The publishes of one client until their outcomes. The id of each {@link BufferedPublish} is its {@link Outcome}. */
+/**
+ * Publishes for the client of an {@link AdapterSession}, and tracks each publish until it has an outcome. The id of
+ * each {@link BufferedPublish} must be the {@link Outcome} that receives its result.
+ */
 public final class AdapterPublisher implements BufferedPublishers.Callbacks {
-    /** For {@link #publishOrRefuse}. */
+    /** The limits of the buffer for {@link #publishOrRefuse}. */
     private static final BufferedPublishers.Bounds HELD = new BufferedPublishers.Bounds(4 << 20, 1_000);
 
     private final AdapterSession session;
@@ -28,15 +31,19 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
     private long openBytes;
     private OptionalLong drainsSinceNs = OptionalLong.empty();
 
-    /** Told once. Outcomes may come out of order, and before the publish returns. */
+    /** Receives the outcome of one publish. Outcomes may arrive out of order, and before the publish returns. */
     public interface Outcome {
-        /** @param refusal null for a confirm */
+        /**
+         * Called once with the outcome.
+         *
+         * @param refusal null for a confirm
+         */
         void answered(@Nullable Refusal refusal);
 
-        /** Takes the place of {@link #answered} for a refusal after the session has ended. */
+        /** Called instead of {@link #answered} for a refusal that arrives after the session has ended. */
         default void refusedAfterEnd(Refusal refusal) {}
 
-        /** Mandatory messages of a transaction have reached no queue. */
+        /** Called when mandatory messages of a transaction have reached no queue. */
         default void unrouted(int firstIndex, int count) {}
     }
 
@@ -44,7 +51,7 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         this.session = session;
     }
 
-    /** Made at the first publish, since many clients only consume. */
+    /** Returns the producers. They are created at the first publish, because many clients only consume. */
     private BufferedPublishers producers(BufferedPublishers.Bounds bounds) {
         if (producers == null) {
             producers = session.services.publishers(session.core, session.peer, this, bounds);
@@ -52,7 +59,7 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         return producers;
     }
 
-    /** Waits for credit as long as it takes; see {@link AdapterClient#publisherFull}. */
+    /** Publishes a message, which waits for credit without a time limit. See {@link AdapterClient#publisherFull}. */
     public void publish(String group, BufferedPublish publish) {
         if (sender == null) {
             sender = producers(BufferedPublishers.Bounds.ofBytes(0)).sender(session.peer, this);
@@ -60,21 +67,27 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         publish(sender, group, publish);
     }
 
-    /** The same through a sender that answers to this publisher. */
+    /** Publishes through the given sender, whose callbacks must be this publisher. */
     public void publish(BatchSender through, String group, BufferedPublish publish) {
         openBytes += publish.bufferedBytes();
         lastUsed = through;
         through.publish(group, publish);
     }
 
-    /** For a client that is told to try again. Its only other way to publish is {@link #publishPatiently}. */
+    /**
+     * Publishes for a client that can retry. The message is refused if the buffer is full, or after it has waited too
+     * long. The only other method that may publish for such a client is {@link #publishPatiently}.
+     */
     public void publishOrRefuse(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         BufferedPublish publish = new BufferedPublish(outcome, queue.queue(), 0, false, message);
         openBytes += publish.bufferedBytes();
         producers(HELD).publish(queue, "", publish);
     }
 
-    /** For a message of such a client that must not be refused. It waits for credit as long as it takes. */
+    /**
+     * Publishes a message that must not be refused, for a client that otherwise uses {@link #publishOrRefuse}. The
+     * message waits for credit without a time limit.
+     */
     public void publishPatiently(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         producers(HELD);
         publish(queue.group(), new BufferedPublish(outcome, queue.queue(), 0, false, message));
@@ -84,12 +97,12 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         return sender != null && sender.isFull();
     }
 
-    /** Why publishes last had to wait, for people. */
+    /** Returns why publishes last had to wait, as a text for users. */
     public String waitReason() {
         return waitReason;
     }
 
-    /** The rate or the memory for which its publishes without an outcome wait, or null. */
+    /** Returns the rate limit or memory shortage that delays the publishes without an outcome, or null. */
     public @Nullable Hold hold() {
         if (openBytes == 0) {
             return null;
@@ -97,19 +110,22 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         return lastUsed == null ? session.core.publishHold() : lastUsed.publishHold();
     }
 
-    /** For a client that has left: whether a hold keeps its last publishes, for {@link Hold#MAX_MS} at most. */
+    /**
+     * Returns whether a hold still delays the last publishes of a client that has disconnected. Returns false once
+     * {@link Hold#MAX_MS} has passed since the first call.
+     */
     public boolean isDrainHeld() {
         long nowNs = session.services.timers().nowNs();
         drainsSinceNs = OptionalLong.of(drainsSinceNs.orElse(nowNs));
         return hold() != null && nowNs - drainsSinceNs.getAsLong() < Hold.MAX_MS * 1_000_000L;
     }
 
-    /** Of the publishes without an outcome. */
+    /** Returns the size of the publishes that have no outcome yet. */
     public long openBytes() {
         return openBytes;
     }
 
-    /** Completes when no publish lacks its outcome: at once, or at the end of a turn. */
+    /** Completes when all publishes have their outcomes: at once, or at the end of a turn. */
     public Future<Void> idle() {
         if (openBytes == 0) {
             return Future.succeededFuture();
@@ -162,12 +178,12 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
         }
     }
 
-    /** The next publish to that group opens a producer again. */
+    /** Closes the producer of a queue group. The next publish to that group opens a new one. */
     public void closeProducer(String group) {
         Objects.requireNonNull(producers).close(new BufferedPublishers.ProducerName(group, ""), true);
     }
 
-    /** No outcome follows, so it is idle from now on. */
+    /** Closes the publisher. No further outcomes are expected, so it counts as idle from now on. */
     public void close() {
         openBytes = 0;
         if (sender != null) {

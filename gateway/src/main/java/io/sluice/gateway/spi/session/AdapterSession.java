@@ -25,7 +25,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One client of an adapter from its login to its end. Gives what the core tells to the part that it is for. */
+/**
+ * The gateway session of one client of an adapter, from its login to its end. It provides the client's requests,
+ * publisher and consumers, and routes each event of the gateway to one of them or to the {@link AdapterClient}.
+ */
 public final class AdapterSession {
     private static final int LINGER_MS = 300;
     private static final int FINISH_MS = 3_000;
@@ -39,7 +42,7 @@ public final class AdapterSession {
     final LoopServices services;
     final AdapterClient client;
     final Int2ObjectOpenHashMap<AdapterConsumer> consumers = new Int2ObjectOpenHashMap<>(2);
-    /** Of all open transactions. */
+    /** The size of the messages in all open transactions. */
     long uncommittedBytes;
 
     private int maxPublishBytes;
@@ -56,7 +59,12 @@ public final class AdapterSession {
         this.publisher = new AdapterPublisher(this);
     }
 
-    /** @param clusterVersion the format that all nodes know; session states and transactions need it */
+    /**
+     * Logs the client in.
+     *
+     * @param clusterVersion the cluster's format version. The login is refused if that is too old for session states
+     *     and transactions
+     */
     public void logIn(Login login, int clusterVersion) {
         if (!FormatFeature.BROKER_PROTOCOLS.isIn(clusterVersion)) {
             client.refused(ErrorCode.UNAVAILABLE, "not all nodes allow this protocol yet: " + FormatVersion.REMEDY);
@@ -70,23 +78,26 @@ public final class AdapterSession {
         return maxPublishBytes > 0;
     }
 
-    /** What one publish or transaction may take, whatever the tenant's limits are. */
+    /** Returns the maximum size of one publish or transaction, whatever the tenant's limits are. */
     public int maxPublishBytes() {
         return maxPublishBytes;
     }
 
-    /** Only after the login. */
+    /** Returns the client's identity for calls of {@link QueueAdmin}. Call it only after the login. */
     public QueueAdmin.Caller caller() {
         return new QueueAdmin.Caller(Objects.requireNonNull(core.principal()), peer.remoteHost());
     }
 
-    /** Call {@link AdapterConsumer#listen} as soon as the future completes: deliveries follow at once. */
+    /**
+     * Opens a consumer. Call {@link AdapterConsumer#listen} as soon as the future completes, because deliveries follow
+     * at once.
+     */
     public Future<AdapterConsumer> subscribe(
             String queue, SubscriptionSpec spec, int prefetchCount, int prefetchBytes) {
         return subscribe(session -> session.subscribe(queue, spec, prefetchCount, prefetchBytes));
     }
 
-    /** For a subscription that depends on the queue's options, which may change between attempts. */
+    /** Opens a consumer whose subscription depends on the queue's options, which may change between attempts. */
     public Future<AdapterConsumer> subscribe(Function<Operations, Future<Operations.SubscribeResult>> attempt) {
         return requests.ask(attempt).map(granted -> {
             AdapterConsumer consumer = new AdapterConsumer(this, granted);
@@ -95,12 +106,12 @@ public final class AdapterSession {
         });
     }
 
-    /** For a client that sends whole batches to streams. Call it once. */
+    /** Creates the appender for a client that sends whole batches to streams. Call it once. */
     public AdapterAppender appender(AdapterAppender.Listener listener) {
         return new AdapterAppender(core, listener);
     }
 
-    /** Those that have not ended. */
+    /** Returns the consumers that have not ended. */
     public List<AdapterConsumer> consumers() {
         return List.copyOf(consumers.values());
     }
@@ -122,12 +133,18 @@ public final class AdapterSession {
         services.turn().atEnd(task);
     }
 
-    /** Closing while the client still writes would reset the connection before it has read why. */
+    /**
+     * Runs {@code close} after a short delay. Closing while the client still writes would reset the connection before
+     * the client has read the error.
+     */
     public void linger(Runnable close) {
         after(LINGER_MS, close);
     }
 
-    /** Gives publishes a limited time to get their outcomes, and these to be written. The last step may run twice. */
+    /**
+     * Runs the last step of a disconnect after {@code answered} has completed and the turn has ended, so that publishes
+     * get their outcomes and these are written. The step also runs after a timeout, so it may run twice.
+     */
     public void finish(Future<?> answered, Runnable last) {
         if (!answered.isComplete()) {
             atLatest(last);
@@ -135,12 +152,12 @@ public final class AdapterSession {
         answered.onComplete(done -> atEndOfTurn(last));
     }
 
-    /** Runs the step when that time is over. */
+    /** Runs the last step of a disconnect after the timeout of {@link #finish}. */
     public void atLatest(Runnable last) {
         after(FINISH_MS, last);
     }
 
-    /** The adapter hears nothing more. Publishes that are under way go on. */
+    /** Ends the session, so that the adapter receives no more events. Publishes in flight continue. */
     public void end() {
         if (!ended && !sentAway) {
             reportIfHeld("a client left");
@@ -150,7 +167,11 @@ public final class AdapterSession {
         consumers().forEach(AdapterConsumer::flushAcks);
     }
 
-    /** Leaves an event if the node holds publishes back. @param what the client did, as a clause */
+    /**
+     * Records an event if a hold delays the client's publishes.
+     *
+     * @param what a clause that says what the client did
+     */
     public void reportIfHeld(String what) {
         Hold hold = publisher.hold();
         if (hold != null) {
@@ -158,7 +179,7 @@ public final class AdapterSession {
         }
     }
 
-    /** Whether the node ends the connection, for a reason that no message has caused. */
+    /** Returns whether the node is ending the connection, for a reason that no message has caused. */
     public boolean isSentAway() {
         return sentAway;
     }

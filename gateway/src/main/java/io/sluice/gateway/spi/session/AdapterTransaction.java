@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Gathers publishes and settlements, and commits them as one batch. Direct replies pass through no log, and follow its
- * confirm. What exceeds a limit throws a {@link Refusal}.
+ * Collects the publishes and settlements of a client's transaction, and builds the one batch that commits them. Direct
+ * replies do not pass through the log, so they are sent after the batch's confirm. A method throws a {@link Refusal} if
+ * the transaction exceeds a limit.
  */
 public final class AdapterTransaction {
     private static final int REPLY_BYTES = 128;
@@ -35,12 +36,16 @@ public final class AdapterTransaction {
         publishes.add(publish);
     }
 
-    /** In the order in which they are committed. The adapter may rearrange them. */
+    /** Returns the publishes in the order in which they will be committed. The adapter may reorder the list. */
     public List<BufferedPublish> publishes() {
         return publishes;
     }
 
-    /** @param refused told after the commit, unless the caller has only gone */
+    /**
+     * Adds a direct reply, which is sent after the commit.
+     *
+     * @param refused receives a refusal of the reply, unless {@link #isCallerGone} is true for it
+     */
     public void reply(String address, ByteBuffer message, Consumer<Refusal> refused) {
         reply(
                 message,
@@ -51,13 +56,16 @@ public final class AdapterTransaction {
                 }));
     }
 
-    /** The same for an adapter that sends the reply itself. */
+    /** Adds a direct reply that the adapter sends itself, when {@code send} runs after the commit. */
     public void reply(ByteBuffer message, Runnable send) {
         hold(REPLY_BYTES + message.remaining());
         replies.add(send);
     }
 
-    /** Whether the refusal of a reply says that its address is wrong, or that the node of that address is silent. */
+    /**
+     * Returns whether the refusal of a reply means that its address is wrong, or that the address's node does not
+     * respond.
+     */
     public static boolean isCallerGone(Refusal refusal) {
         return refusal.code == ErrorCode.NOT_FOUND || refusal.code == ErrorCode.UNAVAILABLE;
     }
@@ -78,7 +86,7 @@ public final class AdapterTransaction {
         session.peer.inflow().charge(bytes);
     }
 
-    /** Joins the range with the one before, if they are adjacent. */
+    /** Adds a settlement of a range of tags. It is merged with the previous one if it continues that. */
     public void settle(AdapterConsumer consumer, TagOutcome outcome, long delayMs, long firstTag, long lastTag) {
         int handle = consumer.granted.handle();
         TagSettlement last = settlements.isEmpty() ? null : settlements.get(settlements.size() - 1);
@@ -88,7 +96,11 @@ public final class AdapterTransaction {
         settlements.add(new TagSettlement(handle, outcome.pushed, delayMs, from, lastTag));
     }
 
-    /** What it takes to publish. @param receipts of pulled messages that are acked */
+    /**
+     * Returns the publish that commits the transaction.
+     *
+     * @param receipts the receipts of the pulled messages that it acks
+     */
     public BufferedPublish toPublish(List<byte[]> receipts, AdapterPublisher.Outcome outcome) {
         BufferedPublish all = BufferedPublish.atomic(outcome, publishes, receipts, List.copyOf(settlements));
         bound("changes of the destination", all.sections().size(), Publish.MAX_SECTIONS);
@@ -107,14 +119,17 @@ public final class AdapterTransaction {
         return new Refusal(ErrorCode.QUOTA_EXCEEDED, problem + ": commit more often", 0);
     }
 
-    /** Sends the replies, and is empty then. */
+    /** Sends the replies and clears the transaction. Call it after the confirm. */
     public void committed() {
         List<Runnable> due = List.copyOf(replies);
         clear();
         due.forEach(Runnable::run);
     }
 
-    /** Gives the memory back before the outcome, for an adapter that returns no unrouted messages. */
+    /**
+     * Releases the publishes' memory before the outcome arrives. Only an adapter that does not return unrouted messages
+     * to its client can do that.
+     */
     public void dropPublishes() {
         charge(-bufferedBytes);
         publishes.clear();

@@ -23,22 +23,23 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Appends the messages of one client to streams in order, and tells their offsets. It is for protocols whose clients
- * have no sequence numbers. Each partition has a <em>lane</em>, which joins the waiting appends into one batch.
+ * Appends the messages of one client to streams in order, and reports their offsets. It is for protocols whose clients
+ * have no sequence numbers. Each partition has a <em>lane</em>, which joins its waiting appends into one batch. A
+ * <em>patient</em> append is one whose client would not receive a refusal, so it waits longer.
  *
- * <p><em>Invariants:</em> a lane has at most one batch under way, and repeats it with the same stamp. So a retry
- * neither doubles nor reorders messages. <em>Confined to:</em> the client's event loop.
+ * <p><em>Invariants:</em> a lane has at most one batch in flight, and retries it with the same stamp. So a retry
+ * neither duplicates nor reorders messages. <em>Confined to:</em> the connection's event loop.
  */
 public final class AppendLanes implements AdapterAppender.Listener {
     /** How long an append waits for a rate, unless it is patient. */
     public static final int MAX_THROTTLE_MS = 1_000;
 
-    /** How long an append waits for a shard. That outlasts an election. */
+    /** How long an append waits for an unavailable shard. That is longer than an election takes. */
     public static final int MAX_OUTAGE_MS = 10_000;
 
     private static final int MAX_WAITING_BYTES = 1 << 20;
 
-    /** A lane stores so much with one fsync. It has room for three of the default batches of Pulsar's clients. */
+    /** The most that a lane stores with one fsync. Three default batches of Pulsar's clients fit into it. */
     private static final int MAX_JOINED_BYTES = 512 << 10;
 
     private static final int APPEND_BYTES = 256;
@@ -56,7 +57,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
     private final Consumer<Boolean> whenFull;
     private final Map<QueueAddress, Lane> lanes = new HashMap<>();
 
-    /** The lanes that have appends, in the order of their turns. */
+    /** The lanes that have appends, in the order in which they will be served. */
     private final Set<Lane> busy = new LinkedHashSet<>();
 
     private long waitingBytes;
@@ -71,7 +72,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
         }
     }
 
-    /** @param whenFull hears when the caller must stop taking messages from its client, and when it may go on */
+    /**
+     * @param whenFull receives true when the caller must stop reading messages from its client, and false when it may
+     *     continue
+     */
     public AppendLanes(AdapterSession session, Consumer<Boolean> whenFull) {
         this.session = session;
         this.appender = session.appender(this);
@@ -80,10 +84,12 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
     /**
      * Stores all of the messages or none. Completes with the offset of the first, or fails with a {@link Refusal}.
-     * After {@code UNAVAILABLE} and {@code INTERNAL} they may be stored. Never completes once the session has ended.
+     * After {@code UNAVAILABLE} or {@code INTERNAL} the messages may be stored. Never completes once the session has
+     * ended.
      *
-     * @param messages in wire form; they must not change any more
-     * @param patient whether they wait up to {@link Hold#MAX_MS} for a rate, since no client would hear of a refusal
+     * @param messages in wire form; the caller must not modify them afterwards
+     * @param patient whether they wait up to {@link Hold#MAX_MS} for a rate limit, because no client would receive a
+     *     refusal
      */
     public Future<Long> append(QueueAddress partition, int count, ByteBuffer messages, boolean patient) {
         Lane lane = lanes.get(partition);
@@ -106,7 +112,9 @@ public final class AppendLanes implements AdapterAppender.Listener {
         return append.stored.future();
     }
 
-    /** Refuses the partition's appends that have not left yet, so that they do not overtake one that has failed. */
+    /**
+     * Refuses the partition's appends that have not been sent yet, so that they do not overtake one that has failed.
+     */
     public void refuseWaiting(QueueAddress partition, Refusal refusal) {
         Lane lane = lanes.get(partition);
         if (lane != null) {
@@ -124,12 +132,15 @@ public final class AppendLanes implements AdapterAppender.Listener {
         }
     }
 
-    /** Returns whether a rate has held an append back within the last second. */
+    /** Returns whether a rate limit has delayed an append within the last second. */
     public boolean isThrottled() {
         return lastThrottledMs > session.nowMs() - MAX_THROTTLE_MS;
     }
 
-    /** The client has left, perhaps after a timeout. It may repeat those that are not patient, so these wait less. */
+    /**
+     * Shortens the wait of the appends that are not patient, because the client has disconnected. It may have timed
+     * out, and may send them again on another connection.
+     */
     public void clientLeft() {
         outageMs = MAX_THROTTLE_MS;
     }
@@ -223,7 +234,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
             this.address = address;
         }
 
-        /** Returns whether a batch has left. */
+        /** Sends the lane's next batch, or retries its current one. Returns whether a batch was sent. */
         boolean send() {
             if (underWay || backsOff) {
                 return false;
@@ -298,13 +309,16 @@ public final class AppendLanes implements AdapterAppender.Listener {
             failed(refusal);
         }
 
-        /** Charges the batch between two attempts. The core charges it only while it is under way. */
+        /** Charges the batch between two attempts. The gateway charges it only while it is in flight. */
         private void chargeRefused(long bytes) {
             session.peer.inflow().charge(bytes - refusedBytes);
             refusedBytes = bytes;
         }
 
-        /** Retries while the cause may pass. A shard may hear of a new stream later than this node. */
+        /**
+         * Retries the batch while the cause may be temporary, and otherwise fails it. {@code NOT_FOUND} may be
+         * temporary, because a shard may learn of a new stream later than this node.
+         */
         void failed(Refusal refusal) {
             backsOff = true;
             boolean patient = (batch.isEmpty() ? waiting : batch).stream().anyMatch(Append::patient);
@@ -324,7 +338,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
             }
         }
 
-        /** Empties the lane first, since the caller of an append may call this again when it hears of the refusal. */
+        /**
+         * Refuses the waiting appends. It empties the lane first, because a refusal's handler may call this method
+         * again.
+         */
         void refuseWaiting(Refusal refusal) {
             List<Append> refused = List.copyOf(waiting);
             waiting.clear();

@@ -8,10 +8,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Decompresses the bodies that producers send. <em>Confined to:</em> one event loop. */
+/**
+ * Decompresses the message bodies that producers send, after reserving the memory for them. <em>Confined to:</em> one
+ * event loop.
+ */
 public final class BodyDecompressor {
 
-    /** By how much a body is first assumed to grow, and by how much each further attempt has more room. */
+    /**
+     * The compression ratio that the first attempt assumes, and the factor by which each further attempt reserves more.
+     */
     private static final int LIKELY_RATIO = 16;
 
     private static final int MIN_ROOM_BYTES = 16 << 10;
@@ -20,8 +25,9 @@ public final class BodyDecompressor {
     private final ScratchBytes<Refusal> scratch = new ScratchBytes<>(BodyDecompressor::tooLarge);
 
     /**
-     * Completes with the body without compression, which the caller must charge at once. While it waits for memory, no
-     * further request is read. It fails with a {@link Refusal}: {@code TOO_LARGE} or {@code BAD_FRAME}.
+     * Completes with the decompressed body, which the caller must charge at once. While the call waits for memory, no
+     * further request of the client is read. It fails with a {@link Refusal} whose code is {@code TOO_LARGE} or
+     * {@code BAD_FRAME}.
      */
     public Future<byte[]> plain(SocketAdapterClient link, Codec codec, byte[] body, int maxBytes) {
         return plain(link, codec, body, Math.max(MIN_ROOM_BYTES, (long) LIKELY_RATIO * body.length), maxBytes);
@@ -61,7 +67,11 @@ public final class BodyDecompressor {
         });
     }
 
-    /** @param bufferedBytes are charged during a wait */
+    /**
+     * Reserves memory, and pauses the client's input while it waits.
+     *
+     * @param bufferedBytes the size of the request, which is charged during the wait
+     */
     private static Future<Reservation> reserve(SocketAdapterClient link, int bytes, int bufferedBytes) {
         Future<Reservation> room = Reservation.awaitInput(link.wire, bytes);
         if (!room.isComplete()) {
@@ -75,7 +85,7 @@ public final class BodyDecompressor {
         return room;
     }
 
-    /** Returns null if the body grows beyond that size. */
+    /** Returns the decompressed body, or null if it is larger than {@code maxBytes}. */
     private byte @Nullable [] inflate(
             SocketAdapterClient link, Codec codec, byte[] body, Reservation room, int maxBytes) {
         scratch.begin(maxBytes);

@@ -1,12 +1,14 @@
 package io.sluice.gateway.spi.session;
 
 /**
- * Lets a consumer's prefetch follow the credit that its client grants, with one change under way at a time.
+ * Adjusts a consumer's prefetch to the credit that its client grants, with one change in flight at a time.
  *
- * <p>Credit counts messages that are yet to come, while prefetch counts unsettled ones. Each change is a log entry, so
- * the prefetch only rises, in large steps. It is <em>withdrawn</em> when messages wait for credit: set to 0, after
- * which they are released. A drain is complete when an unchanged prefetch has passed the log and no message came
- * meanwhile.
+ * <p>Credit counts messages that are yet to be sent, while prefetch counts unsettled ones. Each change is a log entry,
+ * so the prefetch only rises, in large steps. When delivered messages wait for credit, the prefetch is
+ * <em>withdrawn</em>: it is set to 0, and then those messages are released.
+ *
+ * <p>A <em>drain</em> is a client's request to be notified when no message is ready. It is complete when an unchanged
+ * prefetch has passed through the log, and no message has arrived meanwhile.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -16,12 +18,15 @@ public final class CreditPrefetch {
     public static final int FIRST_BYTES = 256 * 1024;
     private static final int MAX_BYTES = 1 << 30;
 
-    /** From so many bytes on, acks may share a write of the log with publishes. A connection has room for a few. */
+    /**
+     * With a prefetch of at least this size, acks may wait to share a log write with publishes. Only the first few
+     * consumers of a connection start with it.
+     */
     private static final int AMPLE_BYTES = 1 << 20;
 
     private static final int AMPLE_CONSUMERS = 2;
 
-    /** Time for the leader to search the backlog for a selector, before a drain finds nothing. */
+    /** The time that the leader gets for its selector scan, before a drain concludes that no message is ready. */
     private static final int SCREENING_MS = 100;
 
     private final Receiver consumer;
@@ -33,7 +38,7 @@ public final class CreditPrefetch {
     private int bytes;
     private int cancelCount;
 
-    /** Rises with each flow and each delivery. */
+    /** Rises with each change of credit and each delivery. */
     private long eventCount;
 
     private long emptyAtEvent = -1;
@@ -44,9 +49,9 @@ public final class CreditPrefetch {
     private boolean watching;
     private boolean ended;
 
-    /** The protocol's side of a consumer. It holds the messages that the shard gave out beyond the credit. */
+    /** The protocol's side of a consumer. It buffers the messages that the shard has delivered beyond the credit. */
     public interface Receiver {
-        /** Returns how many more messages the client takes. */
+        /** Returns how many more messages the client accepts. */
         long credit();
 
         /** Returns how many messages the client was sent, and has not settled. */
@@ -57,25 +62,28 @@ public final class CreditPrefetch {
         /** Returns a number that changes with each message that the client is sent. */
         long sentCount();
 
-        /** Returns the prefetch to ask for when so many messages are needed. A higher one needs fewer changes. */
+        /** Returns the prefetch to request when this many messages are needed. A higher one needs fewer changes. */
         default long withHeadroom(long neededCount) {
             return 2 * neededCount;
         }
 
+        /** Returns whether any delivered message waits for credit. */
         boolean hasBuffered();
 
-        /** The prefetch is being set to 0. That waits for the deliveries that are on their way. */
+        /** Called when the prefetch is being set to 0. That change waits for the deliveries in flight. */
         default void withdrawing() {}
 
-        /** The prefetch is 0, and no delivery is on its way. The held messages must go back to their queue. */
+        /**
+         * Releases the buffered messages to their queue. Called when the prefetch is 0 and no delivery is in flight.
+         */
         void releaseBuffered();
 
-        /** Returns whether the client waits to hear that no message is ready. */
+        /** Returns whether the client waits for a drain to complete. */
         default boolean drains() {
             return false;
         }
 
-        /** The credit is used up, or no message is ready. */
+        /** Called when the credit is used up, or when no message is ready. */
         default void drained() {}
 
         void prefetchFailed(Throwable cause);
@@ -90,19 +98,22 @@ public final class CreditPrefetch {
         this.bytes = session.consumerCount() <= AMPLE_CONSUMERS ? AMPLE_BYTES : FIRST_BYTES;
     }
 
-    /** The client has set the credit. One that asks for single messages must not keep the next one from others. */
+    /**
+     * Reports that the client has set its credit. If it requests single messages, the prefetch is withdrawn after each,
+     * so that other consumers can get the next one.
+     */
     public void granted() {
         pulls = consumer.credit() <= 1 && count <= EXACT_UP_TO;
         changed();
     }
 
-    /** A delivery has come, or the credit has changed. */
+    /** Reports that a delivery has arrived, or that the credit has changed. */
     public void changed() {
         eventCount++;
         review();
     }
 
-    /** Adjusts after the settlements of this turn have left. */
+    /** Schedules an adjustment of the prefetch for the time after this turn's settlements have been sent. */
     public void review() {
         if (!scheduled) {
             scheduled = true;
@@ -114,7 +125,7 @@ public final class CreditPrefetch {
         return withdrawing;
     }
 
-    /** Does nothing if the prefetch is 0. */
+    /** Sets the prefetch to 0, and then releases the buffered messages. Does nothing if the prefetch is already 0. */
     public void withdraw() {
         if (count > 0) {
             cancelCount++;

@@ -17,8 +17,8 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decompresses what a client has sent. No codec has a window beside the output, so the output's limit bounds the
- * memory. The caller reserves that memory first. The checksums of gzip and LZ4 are not verified.
+ * Decompresses a client's input. No codec uses a window apart from the output, so the output's limit is also the limit
+ * of the memory. The caller reserves that memory first. The checksums of gzip and LZ4 are not verified.
  *
  * <p><em>Confined to:</em> one thread.
  */
@@ -36,7 +36,7 @@ public final class Decompressor {
         ZSTD
     }
 
-    /** By how much an input of zstd is first assumed to grow. */
+    /** The compression ratio that the first attempt assumes for zstd. */
     private static final int LIKELY_RATIO = 16;
 
     private static final int STEP_BYTES = 64 << 10;
@@ -60,7 +60,10 @@ public final class Decompressor {
     private static final int ZSTD_SKIPPABLE_MAGIC = 0x184D2A50;
     private static final int ZSTD_MAGIC = 0xFD2FB528;
 
-    /** Making one takes longer than decompressing a small batch. It has a fixed size below 200 kB, outside the heap. */
+    /**
+     * Reused, because creating a context takes longer than decompressing a small batch. It has a fixed size below 200
+     * kB, outside the heap.
+     */
     private @Nullable ZstdDecompressCtx zstdContext;
 
     /**
@@ -88,7 +91,7 @@ public final class Decompressor {
         }
     }
 
-    /** Not by {@code GZIPInputStream}, which recurses for each empty member. */
+    /** Decompresses zlib or gzip. It avoids {@code GZIPInputStream}, which recurses for each empty member. */
     private static <E extends Exception> void deflated(Codec codec, ByteBuffer in, ScratchBytes<E> out)
             throws E, DataFormatException {
         boolean gzip = codec == Codec.GZIP;
@@ -133,7 +136,7 @@ public final class Decompressor {
         skip(in, (flags & GZIP_HEADER_CRC) == 0 ? 0 : Short.BYTES);
     }
 
-    /** Like Kafka, it reads one frame of independent blocks. */
+    /** Decompresses one LZ4 frame of independent blocks, as Kafka does. */
     private static <E extends Exception> void lz4(ByteBuffer in, ScratchBytes<E> out) throws E, DataFormatException {
         int magic = in.getInt();
         int flags = in.get();
@@ -175,7 +178,7 @@ public final class Decompressor {
         }
     }
 
-    /** Keeps clients away from the library's decoders for obsolete formats. */
+    /** Rejects frames of obsolete zstd formats, so that client input never reaches the library's decoders for them. */
     private static void checkZstdFrames(ByteBuffer in) throws DataFormatException {
         while (in.hasRemaining()) {
             if (in.remaining() < Integer.BYTES || !isZstdFrame(in.getInt(in.position()))) {
@@ -213,7 +216,7 @@ public final class Decompressor {
     private ZstdDecompressCtx zstdContext() {
         if (zstdContext == null) {
             zstdContext = new ZstdDecompressCtx();
-            // Protocols are not told when their loop ends. The cleaner's thread ends with its task.
+            // A protocol is not notified when its event loop ends. The cleaner's thread ends with its task.
             Cleaner.create().register(this, zstdContext::close);
         }
         return zstdContext;

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the scheduled and prepared messages of one connection. It retries through an election. If an earlier
- * attempt was stored after all, its id refuses the next one. <em>Confined to:</em> the connection's event loop.
+ * Publishes the scheduled and prepared messages of one connection, and retries them during an election. A retry creates
+ * no duplicate: if an earlier attempt was stored, the shard refuses the same message id. <em>Confined to:</em> the
+ * connection's event loop.
  */
 public final class DeferredPublisher {
     private static final int RETRY_MS = 100;
@@ -20,13 +21,15 @@ public final class DeferredPublisher {
     private final Runnable whenThrottled;
     private long throttledUntilMs = Long.MIN_VALUE;
 
-    /** @param whenThrottled hears of each refusal for a rate, after which the node reads the connection more slowly */
+    /**
+     * @param whenThrottled runs at each refusal for a rate limit, after which the node reads the connection more slowly
+     */
     public DeferredPublisher(AdapterSession session, Runnable whenThrottled) {
         this.session = session;
         this.whenThrottled = whenThrottled;
     }
 
-    /** Returns whether a rate holds a message back, or has refused one within the last second. */
+    /** Returns whether a rate limit delays a message now, or has refused one within the last second. */
     public boolean isThrottled() {
         return session.nowMs() < throttledUntilMs || isRate(session.publisher.hold());
     }
@@ -36,10 +39,10 @@ public final class DeferredPublisher {
     }
 
     /**
-     * Completes when the message is stored, or fails with a {@link Refusal}.
+     * Publishes a message. Completes when it is stored, or fails with a {@link Refusal}.
      *
      * @param message in wire form, with its deferral
-     * @param patient whether it waits in order for as long as a rate requires
+     * @param patient whether the message waits, in order, for as long as a rate limit requires
      */
     public Future<Void> publish(QueueAddress queue, ByteBuffer message, boolean patient) {
         Attempts attempts = new Attempts(queue, message, patient);
@@ -53,7 +56,7 @@ public final class DeferredPublisher {
         private final ByteBuffer message;
         private final boolean patient;
 
-        /** When its patience began. For a patient message, that is at its first refusal. */
+        /** When the period of retries began. For a patient message, it begins at the first refusal. */
         private long sinceMs;
 
         Attempts(QueueAddress queue, ByteBuffer message, boolean patient) {
@@ -96,7 +99,10 @@ public final class DeferredPublisher {
             }
         }
 
-        /** A publish that finds no credit is throttled also if the cause is a shard without a leader. */
+        /**
+         * Returns for how long to retry after this refusal. {@code THROTTLED} without a hold is retried, because a
+         * publish that finds no credit gets that code also when its shard has no leader.
+         */
         private int patienceMs(Refusal refusal) {
             boolean isHeld = refusal.ofRate || session.core.publishHold() != null;
             return switch (refusal.code) {

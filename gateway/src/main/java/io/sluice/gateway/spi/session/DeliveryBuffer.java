@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Deliveries that the client's protocol does not let go yet, in their order. They count as unsent.
+ * Buffers, in order, the deliveries that the protocol's flow control does not yet allow to be sent. They are charged to
+ * the client as unsent output.
  *
- * @param <T> what the adapter keeps for a consumer
+ * @param <T> the adapter's object for a consumer
  */
 public final class DeliveryBuffer<T> {
     private static final int RUN_BYTES = 160;
@@ -17,10 +18,15 @@ public final class DeliveryBuffer<T> {
     private final Peer peer;
     /** The next message of each run. */
     private final ArrayDeque<Delivery<T>> runs = new ArrayDeque<>(1);
-    /** So many of the first runs are copies, and charged. */
+    /** How many runs at the head of the buffer have been copied and charged. */
     private int copiedCount;
 
-    /** One message. @param at its position in the buffer */
+    /**
+     * One buffered message.
+     *
+     * @param to the consumer that receives it
+     * @param at its position in the run's buffer
+     */
     public record Delivery<T>(T to, Run run, int at, long tag) {
         public ByteBuffer messages() {
             return run.messages();
@@ -30,7 +36,7 @@ public final class DeliveryBuffer<T> {
             return MessageFormat.sizeBytes(run.messages(), at);
         }
 
-        /** Of its run. */
+        /** Returns the last tag of this message's run. */
         public long lastTag() {
             return run.firstTag() + run.count() - 1;
         }
@@ -40,7 +46,10 @@ public final class DeliveryBuffer<T> {
         this.peer = peer;
     }
 
-    /** @param pump takes what can go now. The rest is copied, since a run may be a view of a whole log entry. */
+    /**
+     * Adds a run, and calls {@code pump}, which takes the messages that can be sent now. The rest is copied, because a
+     * run may be a view of a whole log entry.
+     */
     public void add(T to, Run run, Runnable pump) {
         runs.add(new Delivery<>(to, run, run.messages().position(), run.firstTag()));
         pump.run();
@@ -66,7 +75,7 @@ public final class DeliveryBuffer<T> {
         return runs.isEmpty();
     }
 
-    /** The next message; there must be one. */
+    /** Returns the next message without removing it. The buffer must not be empty. */
     public Delivery<T> first() {
         return runs.element();
     }
@@ -91,7 +100,7 @@ public final class DeliveryBuffer<T> {
         return next;
     }
 
-    /** Returns the last tag that it held, or 0. */
+    /** Drops all messages. Returns the tag of the last one, or 0 if the buffer was empty. */
     public long clear() {
         long lastTag = 0;
         while (!runs.isEmpty()) {

@@ -2,12 +2,12 @@ package io.sluice.gateway.spi.session;
 
 import java.nio.ByteBuffer;
 
-/** Bounds the size of stored messages as JSON or XML, before that text is made. Stateless. */
+/** Computes an upper limit for the size of stored messages as JSON or XML, before that text is created. Stateless. */
 public final class EscapedText {
     /** The longest escape for one byte. */
     public static final int MAX_GROWTH = 6;
 
-    /** The names and numbers around one message. */
+    /** The size of the field names and numbers around one message. */
     private static final int ENVELOPE_BYTES = 400;
 
     /** A character of four bytes may become two escapes. */
@@ -17,7 +17,11 @@ public final class EscapedText {
 
     private EscapedText() {}
 
-    /** Holds whether bodies are escaped or become base64. @param messages from its position to its limit */
+    /**
+     * Returns the maximum size of the messages as text, whether their bodies are escaped or encoded as Base64.
+     *
+     * @param messages from the buffer's position to its limit
+     */
     public static long maxBytes(ByteBuffer messages, int count) {
         long bytes = messages.remaining();
         long envelopes = (long) ENVELOPE_BYTES * count;

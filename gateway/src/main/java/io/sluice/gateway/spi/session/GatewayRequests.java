@@ -15,8 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The requests of one connection. AMQP and MQTT have no answer "try again", so requests that are
- * throttled or meet an election are repeated: for a rate up to {@link Hold#MAX_MS}, else for 20 s.
+ * Runs the requests of one connection, and retries those that are throttled or fail during an election. Protocols such
+ * as AMQP and MQTT have no response that means "try again". A request is retried for up to {@link Hold#MAX_MS} because
+ * of a rate limit, and for 20 s for other causes.
  */
 public final class GatewayRequests {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
@@ -32,11 +33,15 @@ public final class GatewayRequests {
         this.timers = timers;
     }
 
-    /** The future completes during the core's answer, before anything that follows from it. */
+    /**
+     * Runs a request with retries. The future completes during the gateway's response, before any event that results
+     * from the request.
+     */
     public <T> Future<T> ask(Function<Operations, Future<T>> request) {
         return patiently(() -> askOnce(request), timers.nowNs(), 0);
     }
 
+    /** Runs an administrative change with retries. A refused verdict fails the future with a {@link Refusal}. */
     public Future<Void> administer(Supplier<Future<Verdict>> change) {
         return patiently(() -> change.get().compose(GatewayRequests::admitted), timers.nowNs(), 0);
     }
@@ -47,7 +52,7 @@ public final class GatewayRequests {
                 : Future.succeededFuture();
     }
 
-    /** For a request that must not fall behind later ones, as a repeated one would. */
+    /** Runs a request without retries. Use it if later requests must not overtake this one. */
     public <T> Future<T> askOnce(Function<Operations, Future<T>> request) {
         if (ended) {
             return closed();
@@ -61,12 +66,17 @@ public final class GatewayRequests {
         return response.future();
     }
 
-    /** Completes when the asking connection has the direct reply, or is gone. */
+    /** Sends a direct reply. Completes when the requesting connection has received it, or has ended. */
     public Future<Void> reply(String address, ByteBuffer message) {
         return askOnce(session -> session.reply(address, message, true));
     }
 
-    /** @param heldMs the time since then that it has waited for a rate */
+    /**
+     * Runs an attempt, and retries it after a retryable refusal.
+     *
+     * @param sinceNs the time of the first attempt
+     * @param heldMs how long the request has waited for rate limits since then
+     */
     private <T> Future<T> patiently(Supplier<Future<T>> attempt, long sinceNs, long heldMs) {
         if (ended) {
             return closed();
@@ -86,7 +96,7 @@ public final class GatewayRequests {
         });
     }
 
-    /** Answers that are still on their way are ignored. */
+    /** Ends the requests. Responses that arrive later are ignored. */
     void end() {
         ended = true;
     }

@@ -35,11 +35,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The session state that stores one consumer group, held over an internal connection, with a copy of its entries.
+ * A coordinator's access to the session state that stores one consumer group. It claims the session state through an
+ * internal connection, and keeps a copy of its entries.
  *
- * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order, and the copy has
- * only confirmed ones, and staged offsets. Once an outcome is in doubt, this object ends.
- * <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> the claim fences every earlier coordinator. Writes take effect in order. The copy contains
+ * only confirmed writes and staged offsets. This object ends as soon as the outcome of a write is unknown. <em>Confined
+ * to:</em> one event loop.
  */
 public final class GroupSessionState implements AdapterClient {
     public static final long RETENTION_MS = TimeUnit.DAYS.toMillis(7);
@@ -59,28 +60,31 @@ public final class GroupSessionState implements AdapterClient {
     private final Promise<Void> claimed = Promise.promise();
     private final TreeMap<String, String> entries = new TreeMap<>();
 
-    /** The first ones are under way, as one change. */
+    /** The pieces without an outcome. The first ones are in flight, as one change. */
     private final ArrayDeque<Piece> pieces = new ArrayDeque<>(2);
 
-    /** A change of so many pieces was refused. They go again one by one, since most may need no room. */
+    /**
+     * How many pieces must still be sent one by one. A change that combined them was refused as too large, but most of
+     * them may need no additional space.
+     */
     private int singleCount;
 
-    /** Goes with each change, and names the claim from which the copy stems. */
+    /** The entries that are sent with each change, and that identify the claim from which the copy was made. */
     private Map<String, String> fence = Map.of();
 
     private boolean asking = true;
 
-    /** For the answer to the claim or change that is under way. */
+    /** The remaining time to wait for the response to the claim or change in flight. */
     private long patienceMs;
 
     private long offsetBytes;
     private int readCount;
     private boolean exact = true;
 
-    /** The steps of transactions that have no answer yet. */
+    /** The steps of transactions that have no response yet. */
     private final Set<Promise<StepOutcome>> steps = new HashSet<>(0);
 
-    /** As much of a write as fits one change. */
+    /** A part of a write that fits into one change. */
     private record Piece(Map<String, String> entries, int bytes, Promise<Void> done) {}
 
     /**
@@ -91,17 +95,17 @@ public final class GroupSessionState implements AdapterClient {
      */
     public record Key(String protocol, long tenantId, String tenant, String home, String groupId) {}
 
-    /** Why a future fails. */
+    /** The reasons for which a future fails. */
     public enum Failure {
-        /** Another coordinator may have the group. */
+        /** This object has ended, and another coordinator may have claimed the consumer group. */
         ENDED,
-        /** Too many reads wait. */
+        /** Too many reads are waiting. */
         BUSY,
-        /** The group has no room for the write. */
+        /** The write would exceed the size limit of the session state. */
         FULL
     }
 
-    /** @param failures makes the causes with which futures fail */
+    /** @param failures creates the exceptions with which futures fail */
     public GroupSessionState(
             Key key,
             LoopServices services,
@@ -117,7 +121,7 @@ public final class GroupSessionState implements AdapterClient {
         this.gateway = new AdapterSession(services, services.peer(remoteHost), traits, this);
     }
 
-    /** Completes when the copy has all entries. */
+    /** Claims the session state. Completes when the copy has all entries. */
     public Future<Void> claim() {
         Credential credential = new Credential.Vouched(
                 key.tenantId(), key.tenant(), ConsumerGroupEntries.KEY_NAME, List.of("consume:" + key.home() + "/*"));
@@ -149,7 +153,10 @@ public final class GroupSessionState implements AdapterClient {
         return claimed.future();
     }
 
-    /** The request has been charged, so its wait for the tenant's rate is known. That is no silence of the shard. */
+    /**
+     * Starts the timeout for a response. The request has already been charged, so its wait for the tenant's rate limit
+     * is known, and extends the timeout.
+     */
     private void awaitAnswer() {
         patienceMs = PATIENCE_MS + Math.min(MAX_HELD_MS, gateway.core.operationsPauseMs());
     }
@@ -158,7 +165,7 @@ public final class GroupSessionState implements AdapterClient {
         return new StoredConsumerGroup(entries);
     }
 
-    /** The names in the writes that are still on their way. */
+    /** Returns the entry names in the writes that have no outcome yet. */
     public Stream<String> pendingNames() {
         return pieces.stream().flatMap(piece -> piece.entries.keySet().stream());
     }
@@ -167,14 +174,17 @@ public final class GroupSessionState implements AdapterClient {
         return offsetBytes;
     }
 
-    /** Completes after all earlier writes, and only if no other coordinator had the group at this call. */
+    /**
+     * Completes after all earlier writes, and only if no other coordinator had claimed the consumer group at the time
+     * of this call.
+     */
     public Future<Void> barrier() {
         return write(Map.of());
     }
 
     /**
-     * Copies entries after a {@link #barrier}. Reads that wait together get their copies at once, so each is charged
-     * first. One read always gets through, and so do small ones.
+     * Runs {@code copy} after a {@link #barrier}. Reads that wait together make their copies at the same time, so each
+     * is charged to the heap account in advance. Small reads, and a read that is the only one, are never refused.
      */
     public <T> Future<T> read(long storedBytes, Supplier<Future<T>> copy) {
         long bytes = 2 * storedBytes;
@@ -279,7 +289,7 @@ public final class GroupSessionState implements AdapterClient {
         return all;
     }
 
-    /** It has no order with the writes. */
+    /** Performs a step of a transaction. The step is not ordered with the writes. */
     public Future<StepOutcome> transact(TransactionStep step) {
         if (hasEnded()) {
             return Future.failedFuture(failures.apply(Failure.ENDED));
@@ -296,7 +306,7 @@ public final class GroupSessionState implements AdapterClient {
         return outcome.future();
     }
 
-    /** False once the copy has an offset that a transaction may have committed or not. */
+    /** Returns false once the copy contains an offset that a transaction may or may not have committed. */
     public boolean isExact() {
         return exact;
     }
@@ -333,19 +343,23 @@ public final class GroupSessionState implements AdapterClient {
         }
     }
 
-    /** Leaves an event for a refusal for lack of heap or room, since the protocols have no text for it. */
+    /** Records an event for a refusal for lack of heap or space, because the protocols cannot send its text. */
     public void reportNoRoom(String reason) {
         services.reportRefusal(key.tenant(), key.home(), NOT_STORED + withDeletionAdvice(reason));
     }
 
-    /** Completes a refusal for lack of heap or room with the command that deletes old consumer groups. */
+    /** Appends the command that deletes old consumer groups to the text of a refusal for lack of heap or space. */
     public static String withDeletionAdvice(String reason) {
         return reason.contains(DELETE_COMMAND)
                 ? reason
                 : reason + ". '" + DELETE_COMMAND + "' deletes an old consumer group with its offsets";
     }
 
-    /** @param what continues a sentence whose subject is the group */
+    /**
+     * Records an event about the consumer group.
+     *
+     * @param what the rest of a sentence that begins with "The consumer group"
+     */
     public void reportOfGroup(String what) {
         services.reportRefusal(
                 key.tenant(), RefusalEventLimiter.printable(key.groupId()), "The consumer group " + what + ".");
@@ -367,7 +381,10 @@ public final class GroupSessionState implements AdapterClient {
         return gateway.hasEnded();
     }
 
-    /** Ends if the shard is silent for long, so that clients look for their coordinator again. */
+    /**
+     * Advances the timeout of the request in flight. Ends this object if the shard has not responded in time, so that
+     * the clients look for their coordinator again.
+     */
     public void pass(long elapsedMs) {
         patienceMs -= elapsedMs;
         if (asking && patienceMs < 0) {
@@ -375,7 +392,10 @@ public final class GroupSessionState implements AdapterClient {
         }
     }
 
-    /** Ends, and lets the session state expire so long after its last use. No write may be open. */
+    /**
+     * Gives up the claim and ends this object. The session state expires this long after its last use. No write may be
+     * in flight.
+     */
     public void release(long expiryMs) {
         gateway.requests.askOnce(session ->
                 session.changeSessionState(key.home(), new SessionStateChange(fence, false, true, expiryMs)));

@@ -10,12 +10,15 @@ import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between plain and compressed bodies for the clients of other protocols. Stateless. */
+/**
+ * Converts between plain and LZ4-compressed message bodies, for clients of protocols that lack Sluice's compression.
+ * Stateless.
+ */
 public final class PlainBodies {
     /** Larger bodies stay compressed, since a small message could otherwise fill the memory. */
     public static final int MAX_UNCOMPRESSED_BYTES = 16 << 20;
 
-    /** The header that a message gets whose body stays compressed. SQS has it too. */
+    /** The header that marks a message whose body stays compressed. The SQS adapter uses it too. */
     public static final String ENCODING_HEADER = "Sluice-Encoding";
 
     public static final String LZ4_ENCODING = "lz4";
@@ -24,9 +27,14 @@ public final class PlainBodies {
 
     private PlainBodies() {}
 
-    /** @param isCompressed it is damaged or too large, and the client must be told by {@link #ENCODING_HEADER} */
+    /**
+     * A message body for a client.
+     *
+     * @param isCompressed whether the body is still compressed, because it is damaged or too large. The client must
+     *     then get the {@link #ENCODING_HEADER}
+     */
     public record Body(ByteBuffer bytes, boolean isCompressed) {
-        /** A copy of the message's headers, with that one first. */
+        /** Returns a copy of the message's headers. If the body is compressed, the encoding header comes first. */
         public Map<String, String> headers(ByteBuffer buffer, int position) {
             Map<String, String> headers = new LinkedHashMap<>();
             if (isCompressed) {
@@ -37,12 +45,12 @@ public final class PlainBodies {
         }
     }
 
-    /** What {@link #body} needs reserved: 0 unless it decompresses. */
+    /** Returns how many bytes must be reserved for {@link #body}; 0 unless it will decompress the body. */
     public static int grownBytes(ByteBuffer buffer, int position) {
         return grownBytes(buffer, position, MAX_UNCOMPRESSED_BYTES);
     }
 
-    /** What {@link #decompress} needs reserved. */
+    /** Returns how many bytes must be reserved for {@link #decompress}. */
     public static int grownBytes(ByteBuffer buffer, int position, int maxBytes) {
         if ((MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) == 0) {
             return 0;
@@ -52,8 +60,8 @@ public final class PlainBodies {
     }
 
     /**
-     * The body for a client that knows no LZ4: a view of the buffer, or a decompressed copy. A compressed body that is
-     * damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
+     * Returns the body for a client without support for LZ4: a view of the buffer, or a decompressed copy. A compressed
+     * body that is damaged or exceeds {@link #MAX_UNCOMPRESSED_BYTES} is returned as it is stored.
      */
     public static Body body(ByteBuffer buffer, int position, Reservation room) {
         boolean compressed = (MessageFormat.flags(buffer, position) & MessageFormat.COMPRESSED_LZ4) != 0;
@@ -67,7 +75,7 @@ public final class PlainBodies {
         return new Body(buffer.slice(from, position + MessageFormat.sizeBytes(buffer, position) - from), compressed);
     }
 
-    /** The plain body of a compressed message; null if it is damaged or longer than {@code mostBytes}. */
+    /** Returns the plain body of a compressed message, or null if it is damaged or longer than {@code maxBytes}. */
     public static byte @Nullable [] decompress(ByteBuffer buffer, int position, int maxBytes, Reservation room) {
         int bytes = MessageFormat.uncompressedBytes(buffer, position);
         if (bytes > maxBytes) {

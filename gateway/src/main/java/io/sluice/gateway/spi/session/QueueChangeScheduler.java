@@ -15,11 +15,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lines up the changes of queues on one event loop, and repeats those that were throttled or met an election. Clients
- * of other brokers send many at once, and repeat none.
+ * Schedules the calls by which one event loop's clients create, change or delete queues. It retries calls that were
+ * throttled or that failed during an election. Clients of other brokers send many such requests at once, and do not
+ * retry them.
  *
- * <p><em>Invariants:</em> a tenant begins at most one call in a turn. Calls for one name never overlap, so the second
- * sees what the first has made. <em>Confined to:</em> the event loop.
+ * <p><em>Invariants:</em> a tenant begins at most one call in a turn. Calls for the same name never overlap, so the
+ * second sees what the first has created. <em>Confined to:</em> one event loop.
  *
  * @param <T> the outcome of an attempt
  */
@@ -28,13 +29,15 @@ public final class QueueChangeScheduler<T> {
     public static final Verdict NOT_READY =
             new Verdict.Refused(ErrorCode.UNAVAILABLE, "", "the topic is still being created or changed: try again", 0);
 
-    /** Half of what a tenant may have open on a node, which leaves room for its use of the admin API. */
+    /**
+     * Half of the changes that a tenant may have open on a node. The other half remains for its use of the admin API.
+     */
     private static final int MAX_AT_ONCE = 4;
 
     private static final int FIRST_PAUSE_MS = 20;
     private static final int LONGEST_PAUSE_MS = 1_000;
 
-    /** The heap of a call, with its futures. */
+    /** The heap that a call uses, including its futures. */
     private static final int CALL_BYTES = 500;
 
     private final Timers timers;
@@ -52,8 +55,8 @@ public final class QueueChangeScheduler<T> {
             AdapterSession client, String name, long endNs, Supplier<Future<T>> attempt, Promise<T> outcome) {}
 
     /**
-     * @param isOpen whether an outcome calls for another attempt
-     * @param tooLate the outcome of a call whose time ends before its first attempt
+     * @param isOpen returns whether an outcome requires another attempt
+     * @param tooLate the outcome of a call that times out before its first attempt
      */
     public QueueChangeScheduler(Timers timers, Predicate<T> isOpen, T tooLate) {
         this.isOpen = isOpen;
@@ -70,7 +73,10 @@ public final class QueueChangeScheduler<T> {
                 NOT_READY);
     }
 
-    /** Makes attempts while their outcome is open. None begins after that time. */
+    /**
+     * Schedules a call, and repeats its attempt until the outcome is final. No attempt begins after {@code waitMs}; the
+     * call then completes with its last outcome.
+     */
     public Future<T> run(AdapterSession client, String name, int waitMs, Supplier<Future<T>> attempt) {
         long tenantId = client.caller().key().tenantId();
         WaitingCall<T> call =
@@ -118,7 +124,7 @@ public final class QueueChangeScheduler<T> {
             call.outcome.complete(last);
             return;
         }
-        // Inside compose, an exception fails the call and so frees its place.
+        // Inside compose, an exception fails the call, which lets the tenant's next call begin.
         Future.succeededFuture().compose(begun -> call.attempt.get()).onComplete(ended -> {
             if (ended.succeeded() && isOpen.test(ended.result())) {
                 timers.after(pauseMs, () -> attempt(call, Math.min(2 * pauseMs, LONGEST_PAUSE_MS), ended.result()));

@@ -10,7 +10,11 @@ public final class ReceiveWait {
 
     private ReceiveWait() {}
 
-    /** @param elapsedMs since the client's request arrived */
+    /**
+     * Returns how long pulled messages may wait for the memory of their response.
+     *
+     * @param elapsedMs the time since the client's request arrived
+     */
     public static int maxMs(int leaseMs, long elapsedMs) {
         return (int) Math.max(1, Math.min(leaseMs / 2, Math.max(RENEW_AFTER_MS, MAX_REQUEST_MS - elapsedMs)));
     }

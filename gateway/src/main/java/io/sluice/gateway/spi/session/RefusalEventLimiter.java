@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Bounds the events for refusals. Within a minute, only the first few of a cause have their own text. Further ones are
- * counted together, so that a fleet does not displace its tenant's other events. <em>Confined to:</em> one event loop.
+ * Limits the number of distinct events that refusals create. Within a minute, only the first few texts of each cause
+ * get their own event. The caller counts further ones together, so that many refused clients do not displace their
+ * tenant's other events. <em>Confined to:</em> one event loop.
  */
 public final class RefusalEventLimiter {
     public static final int MAX_TEXTS = 5;
@@ -24,7 +25,7 @@ public final class RefusalEventLimiter {
         this.timers = timers;
     }
 
-    /** Whether the text may have an event of its own. */
+    /** Returns whether the text may have an event of its own. */
     public boolean admits(Object cause, String text) {
         if (texts.isEmpty()) {
             timers.after(PERIOD_MS, texts::clear);
@@ -36,7 +37,7 @@ public final class RefusalEventLimiter {
         return known.contains(text);
     }
 
-    /** Makes what a client chose fit for a log. */
+    /** Shortens a text that a client chose, and replaces its control characters, so that it is safe to log. */
     public static String printable(String text) {
         return CONTROLS.matcher(text.substring(0, Math.min(text.length(), MAX_CHARS)))
                 .replaceAll(" ");

@@ -11,17 +11,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that is charged to a client's tenant before it is filled. Whatever makes more bytes out of a message takes
- * one first, and nothing can be decompressed without one.
+ * Memory that is charged to a client's tenant before it is filled. Code that expands a message, for example by
+ * decompressing or escaping it, must get a reservation first. A reservation that exceeds the tenant's share is a
+ * <em>loan</em>, and a client that keeps a loan for too long is disconnected.
  *
- * <p>Its holder ends it with {@link #sent} or {@link #close}. The end of the connection ends it too. <em>Confined
- * to:</em> the connection's event loop. It may lend it to a worker, which only asks what it covers and spends that.
+ * <p>The owner ends a reservation with {@link #sent} or {@link #close}. The end of the connection ends it too.
+ * <em>Confined to:</em> the connection's event loop. A worker may use it temporarily, but may call only {@link #covers}
+ * and {@link #spend}.
  */
 public final class Reservation {
-    /** For a message that does not grow. It covers nothing, and every call on it does nothing. */
+    /** The reservation for a message that does not grow. It covers no bytes, and every call on it does nothing. */
     public static final Reservation NONE = new Reservation(null, null, 0, false);
 
-    /** How long a client may hold a loan while another tenant waits for one, or without reading while its own does. */
+    /**
+     * How long a client may keep a loan while another tenant waits for one. It is also how long a client with a loan
+     * may read nothing while its own tenant waits for memory.
+     */
     private static final int LOAN_SECONDS = 30;
 
     private final @Nullable GrowthCharge growth;
@@ -31,7 +36,7 @@ public final class Reservation {
     private boolean lent;
     private @Nullable Runnable whenOverdue;
 
-    /** Null for input, whose loan does not wait for the client. */
+    /** Supplies the client's progress in reading. Null for input, whose loan does not depend on the client. */
     private @Nullable LongSupplier progress;
 
     private long lastProgress;
@@ -47,10 +52,10 @@ public final class Reservation {
     }
 
     /**
-     * Reserves bytes that the client will be sent. Returns null without room.
+     * Reserves memory for output to the client. Returns null if none is available now.
      *
-     * @param retry runs once when the caller should ask again; the same object for the same work. Null if the caller
-     *     refuses the work instead.
+     * @param retry runs once when the caller should try again; pass the same object for the same work. Null if the
+     *     caller refuses the work instead of waiting
      */
     public static @Nullable Reservation forOutput(Peer peer, long bytes, @Nullable Runnable retry) {
         Reservation room =
@@ -61,12 +66,12 @@ public final class Reservation {
         return room;
     }
 
-    /** As {@link #forOutput}, for what grows out of the bytes that the client has sent. */
+    /** Like {@link #forOutput}, for the expansion of the client's input. */
     public static @Nullable Reservation forInput(Peer peer, long bytes, @Nullable Runnable retry) {
         return bytes == 0 ? NONE : take(peer.inputGrowth(), null, bytes, retry);
     }
 
-    /** Waits for {@link #forOutput}. The future has null if there was no room in time. */
+    /** Retries {@link #forOutput} until it succeeds. Completes with null if no memory became available in time. */
     public static Future<@Nullable Reservation> awaitOutput(Peer peer, long bytes, int patienceMs) {
         Promise<@Nullable Reservation> result = Promise.promise();
         Runnable attempt = attempts(retry -> forOutput(peer, bytes, retry), result::complete);
@@ -79,7 +84,7 @@ public final class Reservation {
         return result.future();
     }
 
-    /** Waits for {@link #forInput}. The future never completes if the connection ends first. */
+    /** Retries {@link #forInput} until it succeeds. The future never completes if the connection ends first. */
     public static Future<Reservation> awaitInput(Peer peer, long bytes) {
         Promise<Reservation> result = Promise.promise();
         attempts(retry -> forInput(peer, bytes, retry), result::complete);
@@ -102,7 +107,7 @@ public final class Reservation {
         return attempt;
     }
 
-    /** That retry of {@link #forOutput} will not run. */
+    /** Cancels a retry that was passed to {@link #forOutput}. */
     public static void cancelOutput(Peer peer, Runnable retry) {
         peer.outputGrowth().forget(retry);
     }
@@ -121,7 +126,10 @@ public final class Reservation {
         return reservation;
     }
 
-    /** In short steps, since a timer keeps the connection in memory. */
+    /**
+     * Checks each second whether the loan is overdue. The steps are short, because a timer keeps the connection in
+     * memory.
+     */
     private void watch(GrowthCharge from) {
         if (!lent || from.isClosed()) {
             return;
@@ -142,7 +150,7 @@ public final class Reservation {
         }
     }
 
-    /** Says how to end a client without a {@link Wire} that holds the node's loan for too long. */
+    /** Sets the task that disconnects a client without a {@link Wire} if it keeps a loan for too long. */
     public void whenOverdue(Runnable abort) {
         if (lent) {
             whenOverdue = abort;
@@ -150,7 +158,7 @@ public final class Reservation {
     }
 
     /**
-     * The same for a client whose socket its {@link Peer} does not know.
+     * Like {@link #whenOverdue(Runnable)}, for a client whose {@link Peer} has no access to its socket.
      *
      * @param progress see {@link Peer#outputProgress}
      */
@@ -161,7 +169,7 @@ public final class Reservation {
         }
     }
 
-    /** Covers so much more, if that fits the tenant's share now. */
+    /** Reserves additional bytes if they fit into the tenant's share now. Returns whether it did. */
     public boolean extend(long bytes) {
         if (growth == null || !growth.takeShare(bytes)) {
             return false;
@@ -171,12 +179,16 @@ public final class Reservation {
         return true;
     }
 
-    /** Whether so many bytes can still be spent. */
+    /** Returns whether this many reserved bytes are still unspent. */
     public boolean covers(long bytes) {
         return bytes <= unspentBytes;
     }
 
-    /** Called before so many bytes are made. @throws IllegalStateException if they were not reserved */
+    /**
+     * Spends reserved bytes. Call it before allocating them.
+     *
+     * @throws IllegalStateException if they were not reserved
+     */
     public void spend(long bytes) {
         if (bytes > unspentBytes) {
             throw new IllegalStateException(bytes + " bytes are to be made, but " + unspentBytes + " are reserved");
@@ -186,7 +198,10 @@ public final class Reservation {
         }
     }
 
-    /** The result is charged elsewhere from now on. {@link #close} follows when it is gone. */
+    /**
+     * Releases the charge, because the result is charged elsewhere from now on. A loan continues until {@link #close},
+     * which must be called when the result has been freed.
+     */
     public void handOver() {
         if (growth != null) {
             growth.give(chargedBytes);
@@ -195,7 +210,10 @@ public final class Reservation {
         }
     }
 
-    /** The result is in the client's output, which charges it. Without a wire, the connection must end with it. */
+    /**
+     * Releases the charge, because the result is now in the client's output, which is charged itself. A loan ends when
+     * the socket has accepted that output. Without a wire, it ends only with the connection.
+     */
     public void sent() {
         handOver();
         if (lent && wire != null) {
@@ -203,7 +221,7 @@ public final class Reservation {
         }
     }
 
-    /** The result is gone, or was never made. */
+    /** Releases the charge and any loan, because the result has been freed or was never created. */
     public void close() {
         handOver();
         if (lent && growth != null) {

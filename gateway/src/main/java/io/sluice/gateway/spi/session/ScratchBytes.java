@@ -7,21 +7,21 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 
 /**
- * A growing buffer that serves one batch after the other. <em>Confined to:</em> one thread.
+ * A growing buffer with a size limit, which is reused for one batch after the other. <em>Confined to:</em> one thread.
  *
- * @param <E> is thrown when the content exceeds the limit
+ * @param <E> the exception that is thrown when the content exceeds the limit
  */
 public final class ScratchBytes<E extends Exception> {
     private final IntFunction<E> tooLarge;
     private final ByteBuffer none = ByteBuffer.allocate(0);
     private ByteBuffer buffer = none;
-    /** Between batches no tenant is charged for it, so the collector may take it. */
+    /** The buffer between batches. No tenant is charged for it then, so the garbage collector may free it. */
     private WeakReference<ByteBuffer> spare = new WeakReference<>(none);
 
     private int maxBytes;
     private int reservedBytes;
 
-    /** @param tooLarge gets the limit */
+    /** @param tooLarge creates the exception from the limit */
     public ScratchBytes(IntFunction<E> tooLarge) {
         this.tooLarge = tooLarge;
     }
@@ -31,13 +31,13 @@ public final class ScratchBytes<E extends Exception> {
         buffer = Objects.requireNonNullElse(spare.get(), none).clear();
     }
 
-    /** The buffer, with room for that many more bytes. The room may reach beyond the limit. */
+    /** Returns the buffer, with capacity for this many more bytes. The capacity may exceed the limit. */
     public ByteBuffer reserve(int bytes) {
         int needed = buffer.position() + bytes;
         reservedBytes = Math.max(reservedBytes, needed);
         if (needed > buffer.capacity()) {
             long doubled = Math.min(2L * buffer.capacity(), maxBytes);
-            // Near the limit it still grows by a share, or each small step would copy everything.
+            // Near the limit, the buffer still grows by an eighth. Otherwise each small step would copy everything.
             long min = Math.max(needed, buffer.capacity() + buffer.capacity() / 8L);
             buffer = ByteBuffer.allocate((int) Math.max(min, doubled)).put(buffer.flip());
             spare = new WeakReference<>(buffer);
@@ -61,7 +61,7 @@ public final class ScratchBytes<E extends Exception> {
         return maxBytes - buffer.position();
     }
 
-    /** The most that can have been written for this batch. */
+    /** Returns the maximum number of bytes that can have been written for this batch. */
     public int reservedBytes() {
         return reservedBytes;
     }

@@ -11,7 +11,10 @@ import io.sluice.gateway.spi.Wire;
 import io.sluice.gateway.spi.WireReceiver;
 import org.jspecify.annotations.Nullable;
 
-/** An {@link AdapterClient} that has a socket, and cuts its bytes into frames. <em>Confined to:</em> its event loop. */
+/**
+ * The base class for an {@link AdapterClient} that has a socket. It creates the client's session, its frame input and
+ * its frame output. <em>Confined to:</em> the connection's event loop.
+ */
 public abstract class SocketAdapterClient implements AdapterClient, FrameInput.Framing {
     public final Wire wire;
     public final AdapterSession gateway;
@@ -29,18 +32,25 @@ public abstract class SocketAdapterClient implements AdapterClient, FrameInput.F
         this.input = services.input(wire, core, meters, this);
     }
 
-    /** Begins to read. */
+    /** Starts reading from the socket. */
     public final void start() {
         start(input);
     }
 
-    /** The same for a client whose messages are not bytes for {@link #input} yet. The receiver passes them on. */
+    /**
+     * Starts reading for a client whose input must be converted first. The receiver passes the result to
+     * {@link #input}.
+     */
     protected final void start(WireReceiver receiver) {
         wire.open(core, receiver);
         wire.outflow().whenWritable(this::writable);
     }
 
-    /** Counts work in the tenant's turn that the size of a request does not show. */
+    /**
+     * Counts work for the tenant's fair queuing that the size of a request does not reflect, such as decompression.
+     *
+     * @param bytes the size of the input that would cause as much work
+     */
     public final void worked(int bytes) {
         if (work == null) {
             work = gateway.services.inputScheduler().share(wire.memory());
@@ -49,11 +59,14 @@ public abstract class SocketAdapterClient implements AdapterClient, FrameInput.F
         work.served(0, bytes);
     }
 
-    /** Unlike {@link #close}, it must not wait for the client to read. */
+    /** Closes the connection at once. Unlike {@link #close}, it must not wait for the client to read. */
     @Override
     public abstract void abort();
 
-    /** The client takes data again. An adapter that holds output back goes on with it, and calls this too. */
+    /**
+     * Called when the client reads its output again. An adapter that buffers output overrides this method to continue
+     * writing, and must also call it.
+     */
     protected void writable() {
         core.writable();
     }

@@ -4,7 +4,7 @@ import io.sluice.protocol.frame.Nack;
 import io.sluice.protocol.frame.SettleReceipts;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a delivery, as the gateway names it for pushed and for pulled messages. */
+/** The outcome of a settlement, with its equivalents in the gateway's operations for pushed and for pulled messages. */
 public enum TagOutcome {
     ACK(null, SettleReceipts.Action.ACK),
     REQUEUE(Nack.Outcome.REQUEUE, SettleReceipts.Action.REQUEUE),

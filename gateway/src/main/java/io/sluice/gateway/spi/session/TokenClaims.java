@@ -11,15 +11,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unverified claims of a JWT, for protocols whose login has no user name. They only choose the tenant, whose issuer
- * and rules then judge the token (ADR 0211). Immutable.
+ * The unverified claims of a JWT, for protocols whose login has no user name. They only select the tenant, whose issuer
+ * and rules then verify the token (ADR 0211). Immutable.
  *
- * @param tenants those that the audience names as {@code sluice-TENANT}
+ * @param tenants the tenants that the audience names as {@code sluice-TENANT}
  */
 public record TokenClaims(@Nullable String subject, List<String> tenants) {
     private static final String AUDIENCE_PREFIX = "sluice-";
 
-    /** Returns empty claims if the token is no JWT. */
+    /** Returns the claims of a token, or empty claims if it is not a JWT. */
     public static TokenClaims of(String token) {
         JsonObject claims = payload(token);
         Object audience = claims.getValue("aud");

@@ -3,17 +3,19 @@ package io.sluice.gateway.spi.session;
 import java.util.function.LongConsumer;
 
 /**
- * Keeps a consumer's prefetch in bytes above what its client holds. AMQP and MQTT promise a count, so the client
- * may wait for a whole batch before it acks.
+ * Keeps a consumer's prefetch in bytes above the size of its client's unacked messages. AMQP and MQTT guarantee a
+ * prefetch by count, so a client may wait for that many messages before it acks any.
  */
 final class UnackedBytes {
-    /** A shard charges a message the average of its run: at most this, or twice its size. */
+    /**
+     * A shard charges each message the average size of its run. That is at most this size, or twice the message's size.
+     */
     private static final int SMALL_BYTES = 1024;
 
     private final LongConsumer widen;
     private long limitBytes;
     private long largestBytes;
-    /** At least what the shard charges for the client's messages. */
+    /** An upper limit of what the shard charges for the client's unacked messages. */
     private long chargedBytes;
 
     UnackedBytes(int prefetchBytes, LongConsumer widen) {
@@ -21,7 +23,11 @@ final class UnackedBytes {
         this.widen = widen;
     }
 
-    /** @param unackedCount with this message */
+    /**
+     * Records a message that was sent to the client, and raises the prefetch in bytes if needed.
+     *
+     * @param unackedCount the number of unacked messages, including this one
+     */
     void written(int bytes, long unackedCount) {
         long charge = Math.max(SMALL_BYTES, 2L * bytes);
         largestBytes = unackedCount == 1 ? charge : Math.max(largestBytes, charge);

@@ -1,7 +1,7 @@
 /**
  * The gateway as an adapter uses it: one {@link io.sluice.gateway.spi.session.AdapterSession} for each client, with its
- * requests, publisher, consumers and transactions. It stands on the interfaces of {@code spi} alone. A client with a
- * socket extends {@link io.sluice.gateway.spi.session.SocketAdapterClient}, which also has its input and output.
+ * requests, publisher, consumers and transactions. This package depends only on the interfaces of {@code spi}. A client
+ * with a socket extends {@link io.sluice.gateway.spi.session.SocketAdapterClient}, which also has its input and output.
  *
  * <p>Everything is confined to the client's event loop.
  */
