@@ -158,7 +158,7 @@ final class NodeStarter {
         placed.follow(map);
         QueueGroups groups = startGroups(shardsIn(vertx, logs, meters, link, identity(map, data), placed), data, link);
         requireShards(groups, tenants, reports.last(), logs);
-        reports.own().holds(groups::shards);
+        reports.own().addReplicas(groups::shards);
         reports.own().measures(new LoadMeter(registry, System::nanoTime));
         informAboutNodes(groups, reports, logs, tenants);
         shardsOpen.complete(RoutedShards.Open.of(
@@ -196,7 +196,7 @@ final class NodeStarter {
     private static void reportControl(ClusterReports reports, TenantManager tenants, AdminTokenSource admin) {
         reports.own().accepts(() -> admin.tokens().status(tenants.keys()));
         reports.members(() -> tenants.clusterMap().members().size());
-        reports.own().holds(() -> List.of(controlStatus(tenants.controlLog())));
+        reports.own().addReplicas(() -> List.of(controlStatus(tenants.controlLog())));
     }
 
     private Node node(
@@ -417,7 +417,7 @@ final class NodeStarter {
                                 Grid.eventLoops(config),
                                 tenants.directory(),
                                 tenants.admission(),
-                                tenants.routingDoor(),
+                                tenants.routingGuard(),
                                 tenants.keys(),
                                 groups.router(),
                                 meters,

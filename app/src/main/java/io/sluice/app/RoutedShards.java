@@ -28,7 +28,7 @@ import io.sluice.queuegroups.api.command.PurgeQueueCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.ReplyException;
@@ -186,12 +186,12 @@ final class RoutedShards implements DataShards {
     }
 
     @Override
-    public Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command) {
+    public Future<RoutingGuard.Answer> changeRouting(int shard, ShardCommand command) {
         return whenOpen(router -> router.redrive(shard, command))
-                .map(count -> RoutingDoor.Answer.applied(count != ShardRouter.UNCHANGED))
+                .map(count -> RoutingGuard.Answer.applied(count != ShardRouter.UNCHANGED))
                 .recover(failure -> refusal(command.type(), failure)
                         .map(Optional::orElseThrow)
-                        .map(failed -> RoutingDoor.Answer.refused(failed.code(), failed.explanation())));
+                        .map(failed -> RoutingGuard.Answer.refused(failed.code(), failed.explanation())));
     }
 
     private static Future<Optional<ShardEvent.Failed>> refusal(CommandType type, Throwable failure) {

@@ -17,7 +17,7 @@ import io.sluice.gateway.session.node.ClientList;
 import io.sluice.gateway.session.node.GatewayMeters;
 import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.session.node.ResumeTokens;
-import io.sluice.gateway.share.LinkBoard;
+import io.sluice.gateway.share.LinkStatusRegistry;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.GatewayProtocol;
 import io.sluice.gateway.spi.HttpRoutes;
@@ -30,7 +30,7 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Directory;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.spi.BodyMemory;
 import io.sluice.tenantmanager.spi.NodeClients;
@@ -118,7 +118,7 @@ public final class Gateway {
             int loopCount,
             Directory directory,
             Admission admission,
-            RoutingDoor routing,
+            RoutingGuard routing,
             ClusterKeys keys,
             ShardRouter router,
             Meters meters,
@@ -202,7 +202,7 @@ public final class Gateway {
      * @param ledShards returns the numbers of those shards
      */
     public NodeLinks runLinks(Supplier<Set<Integer>> ledShards) {
-        LinkBoard board = new LinkBoard(ledShards, parts.meters);
+        LinkStatusRegistry board = new LinkStatusRegistry(ledShards, parts.meters);
         verticles.forEach(verticle -> verticle.runLinks(board, parts.meters.events(), verticles.size()));
         return board;
     }

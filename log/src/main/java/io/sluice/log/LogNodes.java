@@ -8,7 +8,7 @@ import io.sluice.log.api.LogSeed;
 import io.sluice.log.api.OfflineLog;
 import io.sluice.log.raft.RaftLogNode;
 import io.sluice.log.raft.SeededLog;
-import io.sluice.log.raft.StartingRoom;
+import io.sluice.log.raft.StartupSpace;
 import io.sluice.log.raft.WorkingLog;
 import io.sluice.metrics.Meters;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class LogNodes {
 
     /** On a full disk, gives up spare files or held space. Call it with the data folder locked, before any write. */
     public static void makeRoomToStart(Path dataFolder) {
-        StartingRoom.make(dataFolder);
+        StartupSpace.make(dataFolder);
     }
 
     /** Takes over a scratch folder that has the files of a {@link io.sluice.log.api.LogBackup.Image}. */

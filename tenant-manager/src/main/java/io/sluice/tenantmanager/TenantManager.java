@@ -16,7 +16,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.api.Directory;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.RefusedLogins;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.sluice.tenantmanager.api.StorageKeys;
 import io.sluice.tenantmanager.api.TenantChange;
 import io.sluice.tenantmanager.backup.Backups;
@@ -391,7 +391,7 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /** For clients that change exchanges and bindings. */
-    public RoutingDoor routingDoor() {
+    public RoutingGuard routingGuard() {
         return new ClientRouting(changes);
     }
 

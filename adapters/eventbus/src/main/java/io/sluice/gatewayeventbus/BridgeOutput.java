@@ -54,7 +54,7 @@ final class BridgeOutput {
 
     void heartbeat() {
         if (transport != BridgeTransport.TCP && !ended) {
-            wire.outflow().wroteAnswer(PING_BYTES, wire.ping());
+            wire.outflow().wroteResponse(PING_BYTES, wire.ping());
         }
         if (transport == BridgeTransport.SOCKJS) {
             writeMessage("h", false);

@@ -80,14 +80,14 @@ public record Membership(String self, List<String> nodes) {
                     shards,
                     map.replicas().size());
         }
-        int held = map.replicas().stream().mapToInt(List::size).max().orElse(replicas);
-        if (!isAlone() && held != replicas) {
+        int actual = map.replicas().stream().mapToInt(List::size).max().orElse(replicas);
+        if (!isAlone() && actual != replicas) {
             LOG.warn(
                     "log.replicas is {}, but the cluster's shards have {} replicas: the setting applies"
                             + " only when a cluster is formed. To change the number, restore a backup into a new"
                             + " cluster",
                     replicas,
-                    held);
+                    actual);
         }
         return map;
     }

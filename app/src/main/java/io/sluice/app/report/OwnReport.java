@@ -47,9 +47,9 @@ public final class OwnReport {
         this.reserveBytes = reserveBytes;
     }
 
-    /** @param held replicas of logs that are open now, as they are when asked */
-    public void holds(Supplier<List<ShardStatus>> held) {
-        replicas.add(held);
+    /** @param open replicas of logs that are open now, as they are when asked */
+    public void addReplicas(Supplier<List<ShardStatus>> open) {
+        replicas.add(open);
     }
 
     public void measures(LoadMeter meter) {
@@ -102,8 +102,8 @@ public final class OwnReport {
     public NodeReport now() {
         List<NodeReport.Replica> all = new ArrayList<>();
         long freeDiskBytes = -1;
-        for (Supplier<List<ShardStatus>> held : replicas) {
-            for (ShardStatus status : held.get()) {
+        for (Supplier<List<ShardStatus>> open : replicas) {
+            for (ShardStatus status : open.get()) {
                 freeDiskBytes = status.log().freeDiskBytes();
                 all.add(replica(status));
             }

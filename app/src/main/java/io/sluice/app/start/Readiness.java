@@ -22,12 +22,12 @@ public final class Readiness {
 
     /** As {@link #require}, for a condition that no longer counts once it has held. */
     public Readiness requireOnce(String what, BooleanSupplier condition) {
-        AtomicBoolean held = new AtomicBoolean();
+        AtomicBoolean met = new AtomicBoolean();
         return require(what, () -> {
-            if (!held.get() && condition.getAsBoolean()) {
-                held.set(true);
+            if (!met.get() && condition.getAsBoolean()) {
+                met.set(true);
             }
-            return held.get();
+            return met.get();
         });
     }
 

@@ -122,7 +122,7 @@ final class FrameReader implements WireReceiver {
     /** Before the frame that says the same to clients with this protocol. */
     private void answer(String text) {
         ByteBuf bytes = wire.buffer(text.length()).writeBytes(text.getBytes(US_ASCII));
-        wire.outflow().wroteAnswer(text.length(), wire.write(bytes));
+        wire.outflow().wroteResponse(text.length(), wire.write(bytes));
     }
 
     private void accept(Frame frame) {

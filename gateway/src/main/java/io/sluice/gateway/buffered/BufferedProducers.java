@@ -42,7 +42,7 @@ public final class BufferedProducers implements BufferedPublishers {
     private final Callbacks responses;
     private final Bounds bounds;
     private final Map<ProducerName, BufferedPublisher> publishers = new HashMap<>();
-    private final RetryForecast room;
+    private final RetryForecast forecast;
     private final Map<ProducerName, PartitionChoice> choices = new HashMap<>(0);
     private @Nullable LeaseKeeper leases;
     private String lastGroup = "";
@@ -64,10 +64,10 @@ public final class BufferedProducers implements BufferedPublishers {
         this.timers = timers;
         this.responses = responses;
         this.bounds = bounds;
-        this.room = new RetryForecast(timers::nowNs);
+        this.forecast = new RetryForecast(timers::nowNs);
     }
 
-    int maxHeldBytes() {
+    int maxBufferedBytes() {
         return bounds.bytes();
     }
 
@@ -162,13 +162,13 @@ public final class BufferedProducers implements BufferedPublishers {
     /** Takes over the charge for a disconnected client's buffered publishes, or drops them if too many are orphaned. */
     void clientClosed(ClientShare share, long bytes) {
         boolean tooMuch = bytes > 0 && orphanedBytes >= MAX_ORPHANED_BYTES;
-        holdForClosedClient(bytes);
+        chargeOrphaned(bytes);
         if (tooMuch) {
             List.copyOf(publishers.values()).forEach(publisher -> publisher.drop(share));
         }
     }
 
-    void holdForClosedClient(long bytes) {
+    void chargeOrphaned(long bytes) {
         orphanedBytes += bytes;
         inflow.charge(bytes);
     }
@@ -212,9 +212,9 @@ public final class BufferedProducers implements BufferedPublishers {
      */
     private void open(BufferedPublisher publisher, @Nullable Object id, boolean asked) {
         ProducerName name = publisher.name;
-        ClientProducer.OpenRequest wish =
+        ClientProducer.OpenRequest request =
                 new ClientProducer.OpenRequest(name.group(), name.name(), false, !name.isNamed());
-        connection.ask(session -> session.openProducer(wish, publisher)).onComplete(outcome -> {
+        connection.ask(session -> session.openProducer(request, publisher)).onComplete(outcome -> {
             if (!(outcome.cause() instanceof Refusal refusal)) {
                 if (name.isNamed()) {
                     responses.opened(name, id, outcome.result().nextSequence() - 1);
@@ -227,7 +227,7 @@ public final class BufferedProducers implements BufferedPublishers {
                 if (asked) {
                     responses.refused(id, refusal);
                 }
-                publisher.rejectHeld(refusal);
+                publisher.rejectBuffered(refusal);
             }
         });
     }
@@ -250,13 +250,13 @@ public final class BufferedProducers implements BufferedPublishers {
     }
 
     /** Charges a publish that must be buffered. Returns false if the client's buffer is full. */
-    boolean hold(BufferedPublish publish) {
+    boolean tryBuffer(BufferedPublish publish) {
         int bytes = publish.bufferedBytes();
         if (bufferedBytes + bytes > bounds.bytes() && bufferedBytes > 0) {
             return false;
         }
         if (bufferedBytes == 0) {
-            room.began();
+            forecast.began();
         }
         bufferedBytes += bytes;
         inflow.charge(bytes);
@@ -278,13 +278,13 @@ public final class BufferedProducers implements BufferedPublishers {
     private void rejectLate() {
         watching = false;
         long sinceNs = timers.nowNs() - bounds.ms() * 1_000_000L;
-        List.copyOf(publishers.values()).forEach(publisher -> publisher.rejectHeldSince(sinceNs));
+        List.copyOf(publishers.values()).forEach(publisher -> publisher.rejectBufferedSince(sinceNs));
         watch();
     }
 
     void released(BufferedPublish publish) {
         bufferedBytes -= publish.bufferedBytes();
-        room.left();
+        forecast.left();
         if (leases != null) {
             leases.remove(publish.receipts());
         }
@@ -297,7 +297,7 @@ public final class BufferedProducers implements BufferedPublishers {
      */
     int refuse() {
         inflow.rest(REST_MS);
-        return room.retryAfterMs();
+        return forecast.retryAfterMs();
     }
 
     /** Removes a publisher whose producer the node has closed. */

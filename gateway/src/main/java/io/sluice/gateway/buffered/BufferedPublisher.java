@@ -48,10 +48,10 @@ final class BufferedPublisher implements ClientProducer.Listener {
     private final BufferedProducers owner;
     private final ClientConnection connection;
     private final BufferedPublishers.Callbacks responses;
-    private final RoundRobinBuffer<Held> held = new RoundRobinBuffer<>(this::queueOf, this::hasRate);
+    private final RoundRobinBuffer<Pending> buffer = new RoundRobinBuffer<>(this::queueOf, this::hasRate);
     private final Runnable pump = this::pump;
-    private final Predicate<Held> withinRules = this::isWithinRules;
-    private final Long2ObjectLinkedOpenHashMap<Held> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
+    private final Predicate<Pending> withinRules = this::isWithinRules;
+    private final Long2ObjectLinkedOpenHashMap<Pending> unconfirmed = new Long2ObjectLinkedOpenHashMap<>();
     private long openingSinceNs;
     private long openedNs;
 
@@ -94,19 +94,19 @@ final class BufferedPublisher implements ClientProducer.Listener {
      *
      * @param share its client's share, if it came through a {@link io.sluice.gateway.spi.BatchSender}
      */
-    private record Held(
+    private record Pending(
             BufferedPublish publish, long sinceNs, @Nullable ClientShare share) {}
 
-    private BufferedPublishers.Callbacks answersOf(Held one) {
+    private BufferedPublishers.Callbacks callbacksOf(Pending one) {
         return one.share == null ? responses : one.share;
     }
 
-    private void reject(Held one, Refusal refusal) {
-        answersOf(one).rejected(one.publish, refusal);
+    private void reject(Pending one, Refusal refusal) {
+        callbacksOf(one).rejected(one.publish, refusal);
     }
 
     /** Returns the queue of a publish, or an empty text if the publish must stay in order with all others. */
-    private String queueOf(Held one) {
+    private String queueOf(Pending one) {
         List<Publish.Section> sections = one.publish.sections();
         ByteBuffer message = one.publish.message();
         return one.publish.sequence() != 0 || sections.isEmpty()
@@ -119,7 +119,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         return rules != null && rules.throttlesQueue(queue);
     }
 
-    private boolean isWithinRules(Held one) {
+    private boolean isWithinRules(Pending one) {
         PublishRules rules = connection.publishRules();
         return rules == null || one.publish.reject() || !rules.holds(name.group(), one.publish, pump);
     }
@@ -132,7 +132,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
     }
 
     boolean isIdle() {
-        return held.isEmpty() && unconfirmed.isEmpty();
+        return buffer.isEmpty() && unconfirmed.isEmpty();
     }
 
     /**
@@ -167,13 +167,13 @@ final class BufferedPublisher implements ClientProducer.Listener {
 
     /** Buffers a publish at least until the end of the turn, so that it can be batched with others. */
     void gather(BufferedPublish publish, ClientShare share) {
-        held.add(new Held(publish, 0, share));
-        share.hold(publish.bufferedBytes());
+        buffer.add(new Pending(publish, 0, share));
+        share.charge(publish.bufferedBytes());
         pumpLater();
     }
 
     void drop(ClientShare share) {
-        held.removeAll(each -> share.equals(each.share)).forEach(each -> share.hold(-each.publish.bufferedBytes()));
+        buffer.removeAll(each -> share.equals(each.share)).forEach(each -> share.charge(-each.publish.bufferedBytes()));
     }
 
     boolean isOpen() {
@@ -194,7 +194,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
      * outcome.
      */
     private boolean canRenew() {
-        return !name.isNamed() && unconfirmed.isEmpty() && !held.isEmpty();
+        return !name.isNamed() && unconfirmed.isEmpty() && !buffer.isEmpty();
     }
 
     private void renew() {
@@ -205,34 +205,35 @@ final class BufferedPublisher implements ClientProducer.Listener {
 
     void submit(BufferedPublish publish) {
         boolean numbered = publish.sequence() != 0;
-        Held one = new Held(publish, 0, null);
-        if (isOpen() && held.hasNothingBefore(one) && !pumpScheduled && mayGo(publish) && isWithinRules(one)) {
+        Pending one = new Pending(publish, 0, null);
+        if (isOpen() && buffer.hasNothingBefore(one) && !pumpScheduled && maySend(publish) && isWithinRules(one)) {
             send(one);
-        } else if (owner.isHalfFull() && held.hasOwnLine(one)) {
+        } else if (owner.isHalfFull() && buffer.hasOwnLine(one)) {
             // The other half of the buffer is for queues without a rate limit.
             reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
-        } else if ((!isReady() || numbered || !publish.reject()) && owner.hold(publish)) {
-            held.add(new Held(publish, owner.nowNs(), null));
-            held.sort(connection.publishRules() != null);
+        } else if ((!isReady() || numbered || !publish.reject()) && owner.tryBuffer(publish)) {
+            buffer.add(new Pending(publish, owner.nowNs(), null));
+            buffer.sort(connection.publishRules() != null);
             if (needsRenewal()) {
                 pumpLater();
             }
         } else if (numbered) {
             // The message may already be stored. If it is not, its sequence number stays unused.
-            String full = owner.maxHeldBytes() + " bytes of this connection's publishes are already waiting: publish seq "
-                    + publish.sequence() + " and all after it again";
+            String full =
+                    owner.maxBufferedBytes() + " bytes of this connection's publishes are already waiting: publish seq "
+                            + publish.sequence() + " and all after it again";
             reject(one, new Refusal(ErrorCode.UNAVAILABLE, full, owner.refuse()));
         } else {
             reject(one, new Refusal(ErrorCode.THROTTLED, overRate(one), owner.refuse()));
         }
     }
 
-    private String overRate(Held one) {
+    private String overRate(Pending one) {
         String wider = connection.publishRules() == null ? "the tenant" : "the tenant, queue group or API key";
         return (hasRate(queueOf(one)) ? "queue " + queueOf(one) : wider) + " is over its publish rate";
     }
 
-    private boolean mayGo(BufferedPublish publish) {
+    private boolean maySend(BufferedPublish publish) {
         ClientProducer open = Objects.requireNonNull(producer);
         long sequence = publish.sequence();
         long next = open.nextSequence();
@@ -255,7 +256,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
     }
 
     private void pumpLater() {
-        if (!pumpScheduled && isOpen() && !held.isEmpty()) {
+        if (!pumpScheduled && isOpen() && !buffer.isEmpty()) {
             pumpScheduled = true;
             owner.atEndOfTurn(this::pump);
         }
@@ -263,13 +264,13 @@ final class BufferedPublisher implements ClientProducer.Listener {
 
     private void pump() {
         pumpScheduled = false;
-        for (Held next = next(); next != null && mayGo(next.publish); next = next()) {
+        for (Pending next = next(); next != null && maySend(next.publish); next = next()) {
             if (next.share != null && connection.batchLimit().count() == 0) {
                 pumpScheduled = true;
                 owner.afterRest(this::pump);
                 return;
             }
-            send(release(held.remove()));
+            send(release(buffer.remove()));
         }
         if (canRenew() && needsRenewal()) {
             ClientProducer doubted = Objects.requireNonNull(producer);
@@ -279,15 +280,15 @@ final class BufferedPublisher implements ClientProducer.Listener {
         closeWhenSent();
     }
 
-    private @Nullable Held next() {
-        return isOpen() ? held.choose(connection.publishRules() != null, withinRules) : null;
+    private @Nullable Pending next() {
+        return isOpen() ? buffer.choose(connection.publishRules() != null, withinRules) : null;
     }
 
-    private Held release(Held first) {
+    private Pending release(Pending first) {
         if (first.share == null) {
             owner.released(first.publish);
         } else {
-            first.share.hold(-first.publish.bufferedBytes());
+            first.share.charge(-first.publish.bufferedBytes());
         }
         return first;
     }
@@ -296,18 +297,18 @@ final class BufferedPublisher implements ClientProducer.Listener {
      * Rejects the publishes that have waited for credit since this time or longer. Opening the producer has a timeout
      * of its own.
      */
-    void rejectHeldSince(long ns) {
+    void rejectBufferedSince(long ns) {
         if (!isOpen() || openedNs - ns > 0) {
             return;
         }
-        for (Held late : held.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
+        for (Pending late : buffer.removeAll(each -> each.share == null && each.sinceNs - ns <= 0)) {
             String over = overRate(late) + ", or the node is busy";
             reject(release(late), new Refusal(ErrorCode.THROTTLED, over, owner.refuse()));
         }
         closeWhenSent();
     }
 
-    private void send(Held first) {
+    private void send(Pending first) {
         ClientProducer open = Objects.requireNonNull(producer);
         BufferedPublish publish = first.publish;
         long sequence = publish.sequence() == 0 ? open.nextSequence() : publish.sequence();
@@ -337,7 +338,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
         batch.add(first);
         ClientConnection.BatchLimit room = room(first);
         long left = Math.min(credit, Math.min(BATCH_BYTES, room.bytes())) - first.cost();
-        for (Held head = held.peek(); head != null && batch.size() < room.count(); head = held.peek()) {
+        for (Pending head = buffer.peek(); head != null && batch.size() < room.count(); head = buffer.peek()) {
             BufferedPublish next = head.publish;
             left -= next.cost();
             if (left < 0
@@ -346,7 +347,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
                     || !next.target().hasDestinationOf(first.target())) {
                 break;
             }
-            unconfirmed.put(sequence + batch.size(), release(held.remove()));
+            unconfirmed.put(sequence + batch.size(), release(buffer.remove()));
             batch.add(next);
         }
         return batch;
@@ -374,9 +375,9 @@ final class BufferedPublisher implements ClientProducer.Listener {
         busySinceNs = NOT_BUSY;
         for (int i = 0; i < sequences.count(); i++) {
             for (long sequence = sequences.first(i); sequence <= sequences.last(i); sequence++) {
-                Held one = unconfirmed.remove(sequence);
+                Pending one = unconfirmed.remove(sequence);
                 if (one != null) {
-                    answersOf(one).confirmed(one.publish);
+                    callbacksOf(one).confirmed(one.publish);
                 }
             }
         }
@@ -386,16 +387,16 @@ final class BufferedPublisher implements ClientProducer.Listener {
 
     @Override
     public void unrouted(long sequence, int firstIndex, int count) {
-        Held one = unconfirmed.get(sequence);
+        Pending one = unconfirmed.get(sequence);
         if (one != null) {
-            answersOf(one).unrouted(one.publish, firstIndex, count);
+            callbacksOf(one).unrouted(one.publish, firstIndex, count);
         }
     }
 
     @Override
     public void rejected(long first, long last, Refusal refusal) {
         for (long sequence = first; sequence <= last; sequence++) {
-            Held one = unconfirmed.remove(sequence);
+            Pending one = unconfirmed.remove(sequence);
             if (one != null) {
                 reject(one, refusal);
             }
@@ -415,14 +416,14 @@ final class BufferedPublisher implements ClientProducer.Listener {
      * Closes this publisher, because the client has reopened the producer. Its buffered publishes are rejected first.
      */
     void reopened() {
-        rejectHeld(
-                Refusal.of(ErrorCode.UNAVAILABLE, "the producer was reopened before the message was sent: publish it again"));
+        rejectBuffered(Refusal.of(
+                ErrorCode.UNAVAILABLE, "the producer was reopened before the message was sent: publish it again"));
         close(false);
     }
 
     private void closeWhenSent() {
         ClientProducer open = producer;
-        if (closing && open != null && held.isEmpty()) {
+        if (closing && open != null && buffer.isEmpty()) {
             closing = false;
             left = true;
             stopWaiting();
@@ -442,7 +443,7 @@ final class BufferedPublisher implements ClientProducer.Listener {
      * refusal, so they wait instead.
      */
     boolean opensAgainAfter(Refusal refusal) {
-        Held first = held.choose(false, any -> true);
+        Pending first = buffer.choose(false, any -> true);
         return refusal.code.retryable()
                 && first != null
                 && first.share != null
@@ -469,12 +470,12 @@ final class BufferedPublisher implements ClientProducer.Listener {
         unconfirmed.values().forEach(one -> reject(one, unknown));
         unconfirmed.clear();
         String unsent = name.isNamed() ? "" : "; the message was not stored: publish it again";
-        rejectHeld(Refusal.of(ErrorCode.UNAVAILABLE, why.reason + unsent));
+        rejectBuffered(Refusal.of(ErrorCode.UNAVAILABLE, why.reason + unsent));
     }
 
-    void rejectHeld(Refusal refusal) {
-        while (!held.isEmpty()) {
-            held.removeAll(any -> true).forEach(one -> reject(release(one), refusal));
+    void rejectBuffered(Refusal refusal) {
+        while (!buffer.isEmpty()) {
+            buffer.removeAll(any -> true).forEach(one -> reject(release(one), refusal));
         }
     }
 }

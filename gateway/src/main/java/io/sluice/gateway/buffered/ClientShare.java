@@ -38,10 +38,10 @@ final class ClientShare implements BatchSender, BufferedPublishers.Callbacks {
     }
 
     /** Charges buffered bytes to the client. A negative number releases bytes. */
-    void hold(int bytes) {
+    void charge(int bytes) {
         bufferedBytes += bytes;
         if (client == null) {
-            owner.holdForClosedClient(bytes);
+            owner.chargeOrphaned(bytes);
             return;
         }
         inflow.charge(bytes);

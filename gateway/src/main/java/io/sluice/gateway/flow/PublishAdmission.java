@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
  * One producer's part of its tenant's publish rates.
  *
  * <p>Tokens are taken when credit is given, not when messages arrive, so that all producers of a tenant together are
- * promised no more than its rate, on whatever loop or node they are. What a client does not use within {@link #HOLD_MS}
+ * promised no more than its rate, on whatever loop or node they are. What a client does not use within {@link #RESERVATION_MS}
  * goes back; its credit stays, and what it sends then takes tokens as it arrives.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 public final class PublishAdmission {
-    static final int HOLD_MS = 500;
+    static final int RESERVATION_MS = 500;
     private static final int FIRST_GUESS_BYTES = 256;
 
     private final TenantGate gate;
     private final Throttle throttle;
     private final Timers timers;
     private final boolean reject;
-    private int heldMessages;
-    private long heldBytes;
+    private int reservedMessages;
+    private long reservedBytes;
     private long bytesEach = FIRST_GUESS_BYTES;
     private int reservations;
     private boolean published;
@@ -68,24 +68,24 @@ public final class PublishAdmission {
         }
         // Two more: the division rounds down, and the last message is worth a credit of 1.
         long usable = maxCredit / Batch.cost(bytesEach, 1) + 2;
-        int missing = (int) Math.min(share, usable) - heldMessages;
+        int missing = (int) Math.min(share, usable) - reservedMessages;
         if (missing > 0) {
             Verdict verdict = gate.reservePublish(missing, missing * bytesEach);
             if (verdict instanceof Verdict.Paced throttled) {
                 throttle.pause(throttled);
             } else {
-                heldMessages += missing;
-                heldBytes += missing * bytesEach;
+                reservedMessages += missing;
+                reservedBytes += missing * bytesEach;
                 returnUnused();
             }
         }
         // With credit left and nothing under way, one message of any size may be sent: so 1 is enough for the last one.
-        return heldMessages == 0 ? 0 : (heldMessages - 1) * Batch.cost(bytesEach, 1) + 1;
+        return reservedMessages == 0 ? 0 : (reservedMessages - 1) * Batch.cost(bytesEach, 1) + 1;
     }
 
     private void returnUnused() {
         int mine = ++reservations;
-        timers.after(HOLD_MS, () -> {
+        timers.after(RESERVATION_MS, () -> {
             if (mine == reservations) {
                 close();
             }
@@ -121,12 +121,12 @@ public final class PublishAdmission {
     }
 
     private Verdict takeTokens(int count, long bytes, boolean rejectThis, boolean atomic) {
-        if (count == 1 && bytes > heldBytes) {
+        if (count == 1 && bytes > reservedBytes) {
             // One message may leave more than a second of the rate owed. What was taken ahead for it is no debt yet.
             close();
         }
-        int moreMessages = Math.max(0, count - heldMessages);
-        long moreBytes = Math.max(0, bytes - heldBytes);
+        int moreMessages = Math.max(0, count - reservedMessages);
+        long moreBytes = Math.max(0, bytes - reservedBytes);
         Verdict verdict = Verdict.ADMITTED;
         if (moreMessages > 0 || moreBytes > 0) {
             verdict = atomic
@@ -134,8 +134,8 @@ public final class PublishAdmission {
                     : gate.takePublish(moreMessages, moreBytes, rejectThis);
         }
         if (!(verdict instanceof Verdict.Refused)) {
-            heldMessages -= count - moreMessages;
-            heldBytes -= bytes - moreBytes;
+            reservedMessages -= count - moreMessages;
+            reservedBytes -= bytes - moreBytes;
         }
         return verdict;
     }
@@ -147,10 +147,10 @@ public final class PublishAdmission {
 
     /** Returns the tokens that it holds. */
     public void close() {
-        if (heldMessages > 0 || heldBytes > 0) {
-            gate.returnPublish(heldMessages, heldBytes);
-            heldMessages = 0;
-            heldBytes = 0;
+        if (reservedMessages > 0 || reservedBytes > 0) {
+            gate.returnPublish(reservedMessages, reservedBytes);
+            reservedMessages = 0;
+            reservedBytes = 0;
         }
     }
 }

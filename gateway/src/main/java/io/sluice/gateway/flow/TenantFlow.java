@@ -20,7 +20,7 @@ public final class TenantFlow {
     public final TenantStats stats;
     public final Throttle publishThrottle;
     public final Throttle deliverThrottle;
-    public final ReadTurns reads;
+    public final ReadScheduler reads;
     public final OperationThrottle operations;
     public final CreditBudget windows;
     public final UnackedWaiters unackedWaiters;
@@ -36,7 +36,7 @@ public final class TenantFlow {
         this.unackedWaiters = new UnackedWaiters(timers);
         this.publishThrottle = new Throttle(timers);
         this.deliverThrottle = new Throttle(timers);
-        this.reads = new ReadTurns(deliverThrottle, timers);
+        this.reads = new ReadScheduler(deliverThrottle, timers);
         this.operations = new OperationThrottle(gate, timers);
     }
 

@@ -62,15 +62,15 @@ public final class UnackedShare {
     /**
      * Returns how many of these tags may be sent. A consumer that holds nothing gets one, so that none starves.
      *
-     * @param holdsOthers whether its client has messages of other partitions, so that it cannot starve
+     * @param hasOtherUnacked whether its client has messages of other partitions, so that it cannot starve
      */
-    public int take(long firstTag, int wantedCount, boolean holdsOthers) {
+    public int take(long firstTag, int wantedCount, boolean hasOtherUnacked) {
         // What exceeds the prefetch, the shard has taken back without a settlement.
         while (count > 0 && count + wantedCount > peakPrefetch) {
             long oldest = ranges.firstEntry().getValue();
             settle(oldest, oldest + count + wantedCount - peakPrefetch - 1);
         }
-        int granted = gate.takeUnacked(wantedCount, count == 0 && !holdsOthers ? 1 : 0, spareCount());
+        int granted = gate.takeUnacked(wantedCount, count == 0 && !hasOtherUnacked ? 1 : 0, spareCount());
         if (granted > 0) {
             Long adjacent = ranges.remove(firstTag - 1);
             ranges.put(firstTag + granted - 1, adjacent == null ? firstTag : adjacent);

@@ -70,7 +70,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         this.meters = meters;
         this.peer = services.peer(request);
         this.connection = services.connect(this);
-        this.publishers = services.publishers(connection, peer, this, JsonProtocol.HELD);
+        this.publishers = services.publishers(connection, peer, this, JsonProtocol.BUFFER_LIMITS);
     }
 
     static boolean isFor(HttpServerRequest request) {

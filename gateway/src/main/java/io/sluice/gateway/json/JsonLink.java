@@ -98,7 +98,7 @@ final class JsonLink implements JsonClient {
     @Override
     public void heartbeatDue() {
         if (!closed) {
-            outflow.wroteAnswer(PING_BYTES, wire.ping());
+            outflow.wroteResponse(PING_BYTES, wire.ping());
         }
     }
 

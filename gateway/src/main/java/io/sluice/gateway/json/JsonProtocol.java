@@ -22,7 +22,7 @@ public final class JsonProtocol implements GatewayProtocol {
     /** The WebSocket subprotocol. */
     private static final String SUBPROTOCOL = "sluice.v1.json";
 
-    static final BufferedPublishers.Bounds HELD = BufferedPublishers.Bounds.ofBytes(256 * 1024);
+    static final BufferedPublishers.Bounds BUFFER_LIMITS = BufferedPublishers.Bounds.ofBytes(256 * 1024);
 
     private static final int USUAL_CALL_BYTES = 2 << 20;
 
@@ -69,7 +69,7 @@ public final class JsonProtocol implements GatewayProtocol {
             var tenant = connection.tenant();
             return tenant != null && tenant.limits().rejectOverRate();
         };
-        BufferedPublishers publishers = services.publishers(connection, wire, link, HELD);
+        BufferedPublishers publishers = services.publishers(connection, wire, link, BUFFER_LIMITS);
         MessageThrottle throttle = new MessageThrottle(services.inputScheduler(), wire);
         wire.open(connection, new JsonRequests(connection, link, publishers, meters, throttle));
     }

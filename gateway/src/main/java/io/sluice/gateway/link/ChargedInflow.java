@@ -46,7 +46,7 @@ public final class ChargedInflow implements Inflow {
     private long frameBytes;
     private long arrivedBytes;
     private long chargedBytes;
-    private long heldBytes;
+    private long bufferedBytes;
     private long begunNs;
     private long restUntilNs;
     private boolean stopped;
@@ -180,19 +180,19 @@ public final class ChargedInflow implements Inflow {
 
     @Override
     public void charge(long bytes) {
-        heldBytes += bytes;
+        bufferedBytes += bytes;
         memory.received().add(bytes);
     }
 
     @Override
     public boolean hasChargedBytes() {
-        return heldBytes > 0;
+        return bufferedBytes > 0;
     }
 
     @Override
     public boolean hasRoomFor(long bytes) {
         return !memory.received().lacksBudgetFor(bytes)
-                && (heldBytes <= BatchSender.MAX_BUFFERED_BYTES
+                && (bufferedBytes <= BatchSender.MAX_BUFFERED_BYTES
                         || !memory.received().lacksHeapFor(bytes));
     }
 

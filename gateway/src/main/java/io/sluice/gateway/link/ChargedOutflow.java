@@ -99,7 +99,7 @@ public final class ChargedOutflow implements Outflow {
     }
 
     @Override
-    public void wroteAnswer(long bytes, Future<Void> done) {
+    public void wroteResponse(long bytes, Future<Void> done) {
         memory.add(bytes);
         await(bytes, bytes, done);
     }

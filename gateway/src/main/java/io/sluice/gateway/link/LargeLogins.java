@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeLogins<S> {
     private final long budgetBytes;
-    private final Map<S, Held> bySocket = new LinkedHashMap<>();
+    private final Map<S, Charge> bySocket = new LinkedHashMap<>();
     private final Long2LongOpenHashMap byNetwork = new Long2LongOpenHashMap();
     private long usedBytes;
 
-    private record Held(long network, int bytes) {}
+    private record Charge(long network, int bytes) {}
 
     LargeLogins(long budgetBytes) {
         this.budgetBytes = budgetBytes;
@@ -24,7 +24,7 @@ final class LargeLogins<S> {
 
     /** A socket that grows keeps its place in the order. */
     void put(S socket, long network, int bytes) {
-        release(bySocket.put(socket, new Held(network, bytes)));
+        release(bySocket.put(socket, new Charge(network, bytes)));
         byNetwork.addTo(network, bytes);
         usedBytes += bytes;
     }
@@ -33,11 +33,11 @@ final class LargeLogins<S> {
         release(bySocket.remove(socket));
     }
 
-    private void release(@Nullable Held held) {
-        if (held != null) {
-            usedBytes -= held.bytes;
-            if (byNetwork.addTo(held.network, -held.bytes) == held.bytes) {
-                byNetwork.remove(held.network);
+    private void release(@Nullable Charge charge) {
+        if (charge != null) {
+            usedBytes -= charge.bytes;
+            if (byNetwork.addTo(charge.network, -charge.bytes) == charge.bytes) {
+                byNetwork.remove(charge.network);
             }
         }
     }

@@ -58,7 +58,7 @@ final class PingResponses extends ChannelInboundHandlerAdapter {
             last = null;
             int bytes = HEAD_BYTES + ping.readableBytes();
             // The answer takes the ping's buffer over.
-            outflow.wroteAnswer(bytes, Channels.write(out, new PongWebSocketFrame(ping)));
+            outflow.wroteResponse(bytes, Channels.write(out, new PongWebSocketFrame(ping)));
         }
         context.fireChannelReadComplete();
     }

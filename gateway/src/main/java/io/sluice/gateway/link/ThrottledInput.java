@@ -33,7 +33,7 @@ public final class ThrottledInput implements FrameInput {
     private final Timers timers;
     private ByteBuf rest = Unpooled.EMPTY_BUFFER;
     private int postponedBytes;
-    private int heldBytes;
+    private int bufferedBytes;
     private int partialFrameBytes;
     private int pauseCount;
     private boolean boundedByWire;
@@ -160,11 +160,11 @@ public final class ThrottledInput implements FrameInput {
         }
         // A frame that was granted its memory while it arrived is not charged again for having to wait.
         int grantedBytes = wire.inflow().isWhole() ? Math.min(bytes, partialFrameBytes) : 0;
-        int moreBytes = bytes - grantedBytes - heldBytes;
-        heldBytes += moreBytes;
+        int moreBytes = bytes - grantedBytes - bufferedBytes;
+        bufferedBytes += moreBytes;
         if (moreBytes <= 0 || boundedByWire) {
             wire.inflow().charge(moreBytes);
-        } else if (!wire.inflow().postpone(moreBytes, heldBytes)) {
+        } else if (!wire.inflow().postpone(moreBytes, bufferedBytes)) {
             overloaded();
         }
     }

@@ -65,14 +65,14 @@ public final class BufferAccount {
             return false;
         }
         waitNoMore();
-        hold(bytes);
+        charge(bytes);
         return true;
     }
 
     /** Takes bytes that are here already, or gives back where there are less than none. */
     public void add(long bytes) {
         if (!closed && bytes != 0) {
-            hold(bytes);
+            charge(bytes);
         }
     }
 
@@ -181,7 +181,7 @@ public final class BufferAccount {
         }
     }
 
-    private void hold(long bytes) {
+    private void charge(long bytes) {
         usedBytes += bytes;
         long spareBytes = usedBytes == 0 ? 0 : Math.min(MAX_SPARE_BYTES, Math.max(MIN_SPARE_BYTES, usedBytes / 4));
         long unused = chargedBytes - usedBytes;

@@ -159,7 +159,7 @@ public final class GrowthAccount {
 
     /** Whether its tenant was denied memory during its loan. @param isShared several clients use this account */
     public boolean blocksTenant(boolean isShared) {
-        return loan.holdsUp(account.tenant(), isShared);
+        return loan.blocks(account.tenant(), isShared);
     }
 
     public boolean isClosed() {

@@ -51,7 +51,7 @@ final class GrowthLoan {
     }
 
     /** Whether the tenant was denied memory during its loan. @param alsoBorrower whether its own account counts */
-    boolean holdsUp(Tenant tenant, boolean alsoBorrower) {
+    boolean blocks(Tenant tenant, boolean alsoBorrower) {
         Loan loan = loans.get(tenant);
         return loan != null && (loan.refusedAnother || alsoBorrower && loan.refusedBorrower);
     }

@@ -39,7 +39,7 @@ final class PageRead {
     private final Runnable resume = this::proceed;
     private @Nullable PageFeed feed;
     private @Nullable Listener listener;
-    private long heldBytes;
+    private long reservedBytes;
     /** Of shards, or the worker. */
     private int awaitedCount;
 
@@ -67,13 +67,13 @@ final class PageRead {
         this.share = scope.loop().inputScheduler().share(scope.peer().memory());
         this.weight = plan.weight();
         this.maxBytes = maxBytes;
-        this.heldBytes = COPIES * plan.maxBytes();
+        this.reservedBytes = COPIES * plan.maxBytes();
         plan.cursors.forEach((stream, cursor) -> portions.add(new ReadPortion(stream, cursor)));
     }
 
     /** @param takenBytes of its memory, by the caller */
     void begin(StreamRead.Kind kind, long takenBytes) {
-        memory.add(heldBytes - takenBytes);
+        memory.add(reservedBytes - takenBytes);
         beginTurn();
         Map<Integer, List<ReadPortion>> byShard =
                 portions.stream().collect(Collectors.groupingBy(portion -> portion.queue.shard()));
@@ -200,8 +200,8 @@ final class PageRead {
         if (awaitedRoom) {
             Reservation.cancelOutput(scope.peer(), resume);
         }
-        memory.release(heldBytes);
-        heldBytes = 0;
+        memory.release(reservedBytes);
+        reservedBytes = 0;
         endTurn();
     }
 

@@ -1,6 +1,6 @@
 package io.sluice.gateway.read;
 
-import io.sluice.gateway.flow.ReadTurns;
+import io.sluice.gateway.flow.ReadScheduler;
 import io.sluice.gateway.flow.SessionRules;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.queuegroups.api.StreamPage;
@@ -90,13 +90,13 @@ final class ReadPlan {
         return bytes;
     }
 
-    /** For {@link ReadTurns}. */
+    /** For {@link ReadScheduler}. */
     int weight() {
         return (int) Math.min(
-                4 * ReadTurns.FULL,
+                4 * ReadScheduler.FULL,
                 1
                         + Math.max(
-                                ReadTurns.FULL * count / stepCount,
-                                ReadTurns.FULL * bytes / Math.min(stepBytes, MAX_BYTES)));
+                                ReadScheduler.FULL * count / stepCount,
+                                ReadScheduler.FULL * bytes / Math.min(stepBytes, MAX_BYTES)));
     }
 }

@@ -1,6 +1,6 @@
 package io.sluice.gateway.read;
 
-import io.sluice.gateway.flow.ReadTurns;
+import io.sluice.gateway.flow.ReadScheduler;
 import io.sluice.gateway.spi.HeapCharge;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ final class StreamRotation {
     private final Map<Long, Long> servedAt = new LinkedHashMap<>();
 
     private final HeapCharge heap;
-    private final ReadTurns turns;
+    private final ReadScheduler turns;
     private long ticket;
 
     StreamRotation(ReadScope scope, HeapCharge heap) {

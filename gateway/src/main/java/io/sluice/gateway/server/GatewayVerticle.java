@@ -11,8 +11,8 @@ import io.sluice.gateway.link.WebSocketWire;
 import io.sluice.gateway.session.ClientRedirect;
 import io.sluice.gateway.session.LoopContext;
 import io.sluice.gateway.session.node.NodeServices;
-import io.sluice.gateway.share.LinkBoard;
 import io.sluice.gateway.share.LinkHost;
+import io.sluice.gateway.share.LinkStatusRegistry;
 import io.sluice.gateway.share.LoopLinks;
 import io.sluice.gateway.spi.ClientLink.Dismissal;
 import io.sluice.gateway.spi.Endpoint;
@@ -220,7 +220,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /** Runs the links between tenants that belong to this loop; any thread. */
-    public void runLinks(LinkBoard board, Events events, int loopCount) {
+    public void runLinks(LinkStatusRegistry board, Events events, int loopCount) {
         run(own -> links = new LoopLinks(
                 new LinkHost(own, node.directory(), node.router(), events, System::currentTimeMillis),
                 board,

@@ -85,7 +85,7 @@ final class Handshake {
             throw Refusal.of(
                     ErrorCode.QUOTA_EXCEEDED,
                     "this tenant has used its share of the node's connections, which is as many as remain"
-+ " free for other tenants"
+                            + " free for other tenants"
                             + " (gateway.maxConnections is " + loop.settings().maxConnections()
                             + "): close unused connections, or try another node");
         }
@@ -170,7 +170,7 @@ final class Handshake {
                     ErrorCode.FORBIDDEN,
                     "",
                     "the new credential has another API key, subject or permissions than this connection:"
-+ " open a new connection with it",
+                            + " open a new connection with it",
                     0);
         }
         long moreBytes = granted.heapBytes() - current.granted().heapBytes();

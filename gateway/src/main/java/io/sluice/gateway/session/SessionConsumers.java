@@ -174,7 +174,8 @@ final class SessionConsumers implements ConsumerOwner {
     private void admitConsumer(Prefetch prefetch) {
         int max = scope.loop.settings().maxConsumersPerConnection();
         if (consumers.size() >= max) {
-            String message = "this connection has reached its limit of " + max + " consumers (gateway.maxConsumersPerConnection): close one, or open another connection";
+            String message = "this connection has reached its limit of " + max
+                    + " consumers (gateway.maxConsumersPerConnection): close one, or open another connection";
             throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, message);
         }
         if (scope.flow.gate.checkPrefetch(prefetch.count()) instanceof Verdict.Refused refused) {

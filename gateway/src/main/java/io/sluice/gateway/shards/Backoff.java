@@ -8,30 +8,30 @@ import io.sluice.gateway.spi.Timers;
  */
 public final class Backoff {
     private static final int FIRST_MS = 25;
-    private static final int LONGEST_MS = 1_000;
+    private static final int MAX_MS = 1_000;
 
     /** The number of attempts that take longer than an election. Their pauses add up to 4.6 s. */
     private static final int ATTEMPTS_OF_AN_ELECTION = 9;
 
     private int attempts;
-    private boolean planned;
+    private boolean scheduled;
 
     /** Runs the retry after the next pause. */
     void retry(Timers timers, Runnable retry) {
-        timers.after(Math.min(LONGEST_MS, (long) FIRST_MS << Math.min(attempts++, 10)), retry);
+        timers.after(Math.min(MAX_MS, (long) FIRST_MS << Math.min(attempts++, 10)), retry);
     }
 
     /** Like {@link #retry}, but does nothing if a retry has been scheduled since the last call of {@link #resent}. */
     public void retryOnce(Timers timers, Runnable retry) {
-        if (!planned) {
-            planned = true;
+        if (!scheduled) {
+            scheduled = true;
             retry(timers, retry);
         }
     }
 
     /** Records that the commands were sent again, so that {@link #retryOnce} schedules the next retry. */
     public void resent() {
-        planned = false;
+        scheduled = false;
     }
 
     /** Returns the number of attempts since the last success. */

@@ -57,7 +57,7 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
         if (epoch == settles.epoch() && settles.settled(settledFrames)) {
             timer.answered();
         }
-        if (!awaitsAnswer()) {
+        if (!awaitsResponse()) {
             end();
         }
     }
@@ -83,8 +83,8 @@ public final class ConsumerCloser implements RetransmissionTimer.Requester {
     }
 
     @Override
-    public boolean awaitsAnswer() {
-        return !ended && (!left || settles.awaitsAnswer());
+    public boolean awaitsResponse() {
+        return !ended && (!left || settles.awaitsResponse());
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
      * The minimum prefetch in bytes with which acks may wait for other commands. With less, a few large messages fill
      * the prefetch, and each further delivery waits until an ack is applied.
      */
-    private static final int PATIENT_BYTES = 1 << 20;
+    private static final int MIN_DEFERRING_BYTES = 1 << 20;
 
     private final ShardLink shards;
     private final long tenantId;
@@ -35,7 +35,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     private @Nullable ShardCommand open;
     private @Nullable ShardCommand leave;
     private boolean openResent;
-    private int patientPrefetch;
+    private int deferringPrefetch;
     private int returnMs;
     private long firstUnsentTag;
 
@@ -63,7 +63,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     /**
      * Sets the {@link Standing} that is sent when this consumer, which is one part of a merged consumer, is detached.
      */
-    public void stood(Standing where) {
+    public void setStanding(Standing where) {
         standing = where;
     }
 
@@ -115,11 +115,11 @@ public final class ConsumerCommands implements SettleBatcher.Target {
     }
 
     private void prefetches(int count, long bytes) {
-        patientPrefetch = bytes < PATIENT_BYTES ? 0 : count;
+        deferringPrefetch = bytes < MIN_DEFERRING_BYTES ? 0 : count;
     }
 
     /** Sets the {@link UnsubscribeCommand#returnMs} of the command that ends this consumer. */
-    public void awaitClient(int ms) {
+    public void setReturnMs(int ms) {
         returnMs = ms;
     }
 
@@ -183,7 +183,7 @@ public final class ConsumerCommands implements SettleBatcher.Target {
      */
     @Override
     public boolean mayWait(long unappliedAcks) {
-        return 2 * unappliedAcks < patientPrefetch;
+        return 2 * unappliedAcks < deferringPrefetch;
     }
 
     @Override

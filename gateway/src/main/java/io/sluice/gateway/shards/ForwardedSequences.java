@@ -28,9 +28,9 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     private final LongSortedSet open = new LongRBTreeSet();
 
     /** The commands that the shard has responded to and that have open sequence numbers, by their first one. */
-    private final TreeMap<Long, Unresolved.Entry> commands = new TreeMap<>();
+    private final TreeMap<Long, UnresolvedCommands.Entry> commands = new TreeMap<>();
 
-    private long heldBytes;
+    private long heapBytes;
     private int unansweredCount;
     private boolean ended;
 
@@ -50,8 +50,8 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
         return open.isEmpty();
     }
 
-    long heldBytes() {
-        return heldBytes;
+    long heapBytes() {
+        return heapBytes;
     }
 
     void add(long first, long last) {
@@ -73,16 +73,16 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
      * Takes over a command to which the shard has responded completely. Returns the credit that this frees: the
      * command's cost, or 0 if it has open sequence numbers.
      */
-    long answered(Unresolved.Entry command) {
+    long answered(UnresolvedCommands.Entry command) {
         if (!hasOpen(command)) {
             return command.cost();
         }
         commands.put(command.first(), command);
-        heldBytes += command.heldBytes();
+        heapBytes += command.heapBytes();
         return 0;
     }
 
-    private boolean hasOpen(Unresolved.Entry command) {
+    private boolean hasOpen(UnresolvedCommands.Entry command) {
         return firstFrom(command.first()) <= command.last();
     }
 
@@ -127,12 +127,12 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
 
     private long release(long first, long last) {
         long cost = 0;
-        Map.Entry<Long, Unresolved.Entry> each = commands.floorEntry(last);
+        Map.Entry<Long, UnresolvedCommands.Entry> each = commands.floorEntry(last);
         for (; each != null && each.getValue().last() >= first; each = commands.lowerEntry(each.getKey())) {
-            Unresolved.Entry command = each.getValue();
+            UnresolvedCommands.Entry command = each.getValue();
             if (!hasOpen(command)) {
                 commands.remove(command.first());
-                heldBytes -= command.heldBytes();
+                heapBytes -= command.heapBytes();
                 cost += command.cost();
             }
         }
@@ -140,14 +140,14 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     }
 
     void askForAll() {
-        if (awaitsAnswer()) {
+        if (awaitsResponse()) {
             ask(open.lastLong());
         }
     }
 
     private void ask(long last) {
-        Payload question = new SkipSequencesCommand(opened.epoch(), open.firstLong(), last, ErrorCode.INTERNAL, "");
-        shards.send(opened.route().shard(), shards.command(opened.route(), opened.sender(), question));
+        Payload query = new SkipSequencesCommand(opened.epoch(), open.firstLong(), last, ErrorCode.INTERNAL, "");
+        shards.send(opened.route().shard(), shards.command(opened.route(), opened.sender(), query));
     }
 
     void end() {
@@ -160,7 +160,7 @@ final class ForwardedSequences implements RetransmissionTimer.Requester {
     }
 
     @Override
-    public boolean awaitsAnswer() {
+    public boolean awaitsResponse() {
         return !ended && !open.isEmpty();
     }
 

@@ -53,8 +53,8 @@ final class GroupReceives {
         return route;
     }
 
-    PullReceive open(PullReceive.ReceiveRequest wish, PullReceive.Client client) {
-        PullReceive opened = new PullReceive(this, wish, client, ++openedCount);
+    PullReceive open(PullReceive.ReceiveRequest requested, PullReceive.Client client) {
+        PullReceive opened = new PullReceive(this, requested, client, ++openedCount);
         open.add(opened);
         return opened;
     }

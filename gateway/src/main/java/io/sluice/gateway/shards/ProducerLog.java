@@ -36,7 +36,7 @@ public final class ProducerLog {
     static final int MAX_ATTEMPTS = 14;
 
     private static final int SHARD_RETRY_MS = 250;
-    private static final int LARGEST_PIECE = 1 << 16;
+    private static final int MAX_PIECE_COUNT = 1 << 16;
     /** These probes take over half a minute. */
     static final int MAX_PROBES = 5;
 
@@ -46,7 +46,7 @@ public final class ProducerLog {
     private final Opened opened;
     private final Runnable giveUp;
     private final RetransmissionTimer timer;
-    private final Unresolved unresolved = new Unresolved();
+    private final UnresolvedCommands unresolved = new UnresolvedCommands();
     private final ForwardedSequences forwarded;
     private final ConfirmBatch confirms = new ConfirmBatch();
     private final Backoff backoff = new Backoff();
@@ -121,7 +121,8 @@ public final class ProducerLog {
         return due == 1
                 ? Refusal.of(
                         ErrorCode.UNKNOWN_PRODUCER,
-                        "producer " + producer + " is new, or the shard has removed its history: start at sequence 1, got " + sequence)
+                        "producer " + producer
+                                + " is new, or the shard has removed its history: start at sequence 1, got " + sequence)
                 : Refusal.of(ErrorCode.OUT_OF_SEQUENCE, "expected sequence " + due + ", got " + sequence);
     }
 
@@ -159,7 +160,7 @@ public final class ProducerLog {
     /**
      * Sends a batch to the log, with the next sequence numbers.
      *
-     * @param placed see {@link ShardCommand#PARTITION_ZERO_ONLY}
+     * @param partitionZeroOnly see {@link ShardCommand#PARTITION_ZERO_ONLY}
      * @param early see {@link ShardCommand#EARLY_CONFIRM}
      */
     public void publish(
@@ -167,7 +168,7 @@ public final class ProducerLog {
             List<PublishCommand.Section> sections,
             List<PublishCommand.Ack> acks,
             @Nullable TransactionParts transaction,
-            boolean placed,
+            boolean partitionZeroOnly,
             boolean early) {
         sendSkip();
         long first = use(publish.sequenceCount());
@@ -184,9 +185,9 @@ public final class ProducerLog {
                 0,
                 publish.link());
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
-        command = placed ? command.forPartitionZero() : command;
+        command = partitionZeroOnly ? command.forPartitionZero() : command;
         command = early ? command.confirmedEarly() : command;
-        submit(new Unresolved.Entry(
+        submit(new UnresolvedCommands.Entry(
                 first, nextSequence - 1, publish.cost(), 0, publish.mandatory() ? command.mandatory() : command));
     }
 
@@ -222,10 +223,10 @@ public final class ProducerLog {
         Payload payload =
                 new SkipSequencesCommand(opened.epoch, pending.first, pending.last, refusal.code, refusal.reason);
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
-        submit(new Unresolved.Entry(pending.first, pending.last, pending.cost, refusal.retryAfterMs, command));
+        submit(new UnresolvedCommands.Entry(pending.first, pending.last, pending.cost, refusal.retryAfterMs, command));
     }
 
-    private void submit(Unresolved.Entry entry) {
+    private void submit(UnresolvedCommands.Entry entry) {
         unresolved.add(entry);
         charge();
         timer.requested();
@@ -240,10 +241,10 @@ public final class ProducerLog {
      * Handles the shard's report that it forwards these messages, whose outcomes will arrive later. Returns the credit
      * that this frees.
      */
-    public long forwarding(long first, long toldLast) {
+    public long forwarding(long first, long reportedLast) {
         forwarded.stillForwarding();
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
-        long last = awaited(toldLast);
+        long last = awaited(reportedLast);
         if (last < from || missing(first)) {
             return 0;
         }
@@ -258,9 +259,9 @@ public final class ProducerLog {
         return cost + confirmNext(first, last, firstOffset);
     }
 
-    private long confirmNext(long first, long toldLast, long firstOffset) {
+    private long confirmNext(long first, long reportedLast, long firstOffset) {
         long from = Math.max(first, unresolved.resolvedSequence() + 1);
-        long last = awaited(toldLast);
+        long last = awaited(reportedLast);
         if (last < from || missing(first)) {
             return 0;
         }
@@ -316,13 +317,13 @@ public final class ProducerLog {
             lost();
             return 0;
         }
-        Unresolved.Entry oldest = unresolved.oldest();
+        UnresolvedCommands.Entry oldest = unresolved.oldest();
         reject(event, from, last, oldest == null ? 0 : retryAfterMs(event, oldest));
         return progress(last);
     }
 
     private boolean continuesInPieces(ShardEvent.Rejected event) {
-        Unresolved.Entry oldest = unresolved.oldest();
+        UnresolvedCommands.Entry oldest = unresolved.oldest();
         long first = event.firstSequence();
         if (oldest != null && event.code() == ErrorCode.UNAVAILABLE && first == unresolved.resolvedSequence() + 1) {
             long taken = first - Math.max(oldest.first(), pieceCount > 0 ? pieceFirst : 0);
@@ -337,19 +338,19 @@ public final class ProducerLog {
 
     /**
      * Sends the next piece once the previous one has its outcome. Pieces grow while the shard accepts them whole. Above
-     * {@link #LARGEST_PIECE}, commands are sent whole and without waiting again.
+     * {@link #MAX_PIECE_COUNT}, commands are sent whole and without waiting again.
      */
     private void sendNextPiece() {
         if (pausing || unresolved.isEmpty() || unresolved.resolvedSequence() < pieceLast) {
             return;
         }
         pieceCount += 1 + pieceCount / 4;
-        pieceCount = pieceCount > LARGEST_PIECE ? 0 : pieceCount;
+        pieceCount = pieceCount > MAX_PIECE_COUNT ? 0 : pieceCount;
         resend();
     }
 
     private void sendPiece() {
-        Unresolved.Entry oldest = unresolved.oldest();
+        UnresolvedCommands.Entry oldest = unresolved.oldest();
         if (oldest != null && !ended) {
             boolean cuts = PublishPieces.canCut(oldest.command());
             pieceFirst = unresolved.resolvedSequence() + 1;
@@ -364,12 +365,12 @@ public final class ProducerLog {
      * Limits a reported sequence number to those that have been sent. The shard may report an outcome twice, also for
      * sequence numbers beyond those that the client has retransmitted so far.
      */
-    private long awaited(long lastSequenceTold) {
-        return Math.min(lastSequenceTold, nextSequence - 1);
+    private long awaited(long reportedLast) {
+        return Math.min(reportedLast, nextSequence - 1);
     }
 
     /** Returns the retry time for a rejection. When the shard itself throttles a publish, it states no time. */
-    private static int retryAfterMs(ShardEvent.Rejected event, Unresolved.Entry entry) {
+    private static int retryAfterMs(ShardEvent.Rejected event, UnresolvedCommands.Entry entry) {
         boolean byShard = event.code() == ErrorCode.THROTTLED && entry.retryAfterMs() == 0;
         return byShard ? SHARD_RETRY_MS : entry.retryAfterMs();
     }
@@ -402,7 +403,7 @@ public final class ProducerLog {
     }
 
     private void charge() {
-        long change = unresolved.heldBytes() + forwarded.heldBytes() - chargedBytes;
+        long change = unresolved.heapBytes() + forwarded.heapBytes() - chargedBytes;
         chargedBytes += change;
         memory.add(change);
     }
@@ -435,12 +436,12 @@ public final class ProducerLog {
         }
     }
 
-    private void send(Unresolved.Entry entry) {
+    private void send(UnresolvedCommands.Entry entry) {
         shards.send(opened.route.shard(), entry.command());
     }
 
     /** Returns whether any command has no response yet. */
-    public boolean awaitsAnswer() {
+    public boolean awaitsResponse() {
         return !unresolved.isEmpty();
     }
 
@@ -450,7 +451,7 @@ public final class ProducerLog {
      * and all are retransmitted.
      */
     public void overdue() {
-        Unresolved.Entry oldest = unresolved.oldest();
+        UnresolvedCommands.Entry oldest = unresolved.oldest();
         if (pausing || oldest == null) {
             return;
         }

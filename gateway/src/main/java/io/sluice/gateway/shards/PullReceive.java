@@ -24,7 +24,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     private static final int MAX_REPEATS = 5;
 
     private final GroupReceives group;
-    private final ReceiveRequest wish;
+    private final ReceiveRequest parameters;
     private final long order;
     /** The client that gets {@link Client#ended}; null if the request is counted. */
     private final @Nullable Client uncounted;
@@ -90,19 +90,19 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     }
 
     /** @param order ascends among the requests of the group */
-    PullReceive(GroupReceives group, ReceiveRequest wish, Client client, long order) {
+    PullReceive(GroupReceives group, ReceiveRequest parameters, Client client, long order) {
         this.order = order;
         this.group = group;
-        this.wish = wish;
+        this.parameters = parameters;
         this.client = client;
         this.uncounted = client.isCounted() ? null : client;
-        this.untilNs = group.shards().timers().nowNs() + wish.waitMs() * 1_000_000L;
+        this.untilNs = group.shards().timers().nowNs() + parameters.waitMs() * 1_000_000L;
         this.timer = new RetransmissionTimer(group.shards().retransmissions(), this, sweepsUntilOverdue());
         timer.requested();
     }
 
     QueueReceives.Source source() {
-        return new QueueReceives.Source(group.route().groupId, wish.queueId(), wish.subscription());
+        return new QueueReceives.Source(group.route().groupId, parameters.queueId(), parameters.subscription());
     }
 
     long order() {
@@ -145,16 +145,16 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         if (number == 0) {
             number = group.shards().senders().add(this::on);
         }
-        int maxMessages = client == null ? 0 : wish.maxMessages();
+        int maxMessages = client == null ? 0 : parameters.maxMessages();
         return new ReceiveCommand.Request(
                 number,
-                wish.queueId(),
-                wish.subscription(),
+                parameters.queueId(),
+                parameters.subscription(),
                 maxMessages,
-                wish.maxBytes(),
+                parameters.maxBytes(),
                 leftMs(),
-                wish.leaseMs(),
-                wish.visibility());
+                parameters.leaseMs(),
+                parameters.visibility());
     }
 
     /** Cancels the request. The client gets no outcome. */
@@ -184,7 +184,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             refused(Refusal.of(failed));
         } else if (event instanceof ShardEvent.ConsumerClosed closed) {
             // The shard could not read the messages.
-            tellRefused(Refusal.of(closed.code(), closed.message()));
+            refuseAndCancel(Refusal.of(closed.code(), closed.message()));
         }
     }
 
@@ -199,11 +199,11 @@ public final class PullReceive implements RetransmissionTimer.Requester {
             // The shard treats a retransmitted request as already served if a later request arrived before it.
             renew();
         } else {
-            tellNothing();
+            completeEmpty();
         }
     }
 
-    void tellNothing() {
+    void completeEmpty() {
         finish();
         if (client != null) {
             client.received(List.of(), new Received(number, 0, List.of()));
@@ -248,7 +248,7 @@ public final class PullReceive implements RetransmissionTimer.Requester {
         }
     }
 
-    private void tellRefused(Refusal refusal) {
+    private void refuseAndCancel(Refusal refusal) {
         if (client != null) {
             client.refused(refusal);
             cancel();
@@ -274,19 +274,20 @@ public final class PullReceive implements RetransmissionTimer.Requester {
     }
 
     @Override
-    public boolean awaitsAnswer() {
+    public boolean awaitsResponse() {
         return !parked && group.isOpen(this);
     }
 
     @Override
     public void retransmit() {
         if (!sent) {
-            tellNothing();
+            completeEmpty();
             return;
         }
         if (repeats++ == MAX_REPEATS) {
-            tellRefused(Refusal.of(
-                    ErrorCode.UNAVAILABLE, "the shard of queue group " + group.route().group + " does not respond; try again"));
+            refuseAndCancel(Refusal.of(
+                    ErrorCode.UNAVAILABLE,
+                    "the shard of queue group " + group.route().group + " does not respond; try again"));
         }
         if (repeats == 1) {
             // The first timeout was as long as the client's wait, so restart with a short one.

@@ -36,7 +36,7 @@ public final class PullReceives {
     }
 
     /** Creates a request without sending it. Returns null if the tenant has reached {@link #MAX_OF_TENANT}. */
-    public @Nullable PullReceive open(Route route, PullReceive.ReceiveRequest wish, PullReceive.Client client) {
+    public @Nullable PullReceive open(Route route, PullReceive.ReceiveRequest requested, PullReceive.Client client) {
         if (client.isCounted()) {
             if (counts.get(route.tenantId) >= MAX_OF_TENANT) {
                 return null;
@@ -44,7 +44,7 @@ public final class PullReceives {
             counts.addTo(route.tenantId, 1);
         }
         return groups.computeIfAbsent(route.groupId, id -> new GroupReceives(this, route))
-                .open(wish, client);
+                .open(requested, client);
     }
 
     void finished(GroupReceives group, boolean counted) {
@@ -67,10 +67,10 @@ public final class PullReceives {
     }
 
     /** Returns whether this is a long poll of a queue in which earlier ones have found nothing for a while. */
-    public boolean isIdleLongPoll(long groupId, PullReceive.ReceiveRequest wish) {
-        QueueReceives.Source source = new QueueReceives.Source(groupId, wish.queueId(), wish.subscription());
+    public boolean isIdleLongPoll(long groupId, PullReceive.ReceiveRequest requested) {
+        QueueReceives.Source source = new QueueReceives.Source(groupId, requested.queueId(), requested.subscription());
         GroupReceives group = groups.get(groupId);
-        return QueueReceives.mayPark(wish.waitMs() * 1_000_000L)
+        return QueueReceives.mayPark(requested.waitMs() * 1_000_000L)
                 && (recentlyIdle.contains(source) || group != null && group.isQueueIdle(source));
     }
 

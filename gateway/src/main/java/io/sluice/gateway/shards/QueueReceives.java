@@ -98,7 +98,7 @@ final class QueueReceives {
     private void endWaits(long atNs) {
         if (atNs == dueNs) {
             while (!parked.isEmpty() && parked.first().untilNs() <= atNs) {
-                parked.pollFirst().tellNothing();
+                parked.pollFirst().completeEmpty();
             }
             dueNs = Long.MAX_VALUE;
             planEnd();

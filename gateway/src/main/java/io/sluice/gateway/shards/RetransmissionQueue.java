@@ -62,7 +62,7 @@ public final class RetransmissionQueue {
     private void retransmit(Predicate<Route> concerned) {
         for (RetransmissionTimer timer : List.copyOf(timers)) {
             RetransmissionTimer.Requester requester = timer.requester();
-            if (concerned.test(requester.route()) && requester.awaitsAnswer()) {
+            if (concerned.test(requester.route()) && requester.awaitsResponse()) {
                 retransmit(requester);
             }
         }

@@ -7,14 +7,14 @@ package io.sluice.gateway.shards;
  * only sets a flag. <em>Confined to:</em> one event loop.
  */
 public final class RetransmissionTimer {
-    private static final int LONGEST_SWEEPS = 32;
+    private static final int MAX_SWEEPS = 32;
 
     private final RetransmissionQueue queue;
     private final Requester requester;
     private int firstSweeps;
     private int limit;
     private int sweepsWithoutResponse;
-    private boolean moved;
+    private boolean restarts;
     private boolean soon;
     private boolean queued;
 
@@ -24,7 +24,7 @@ public final class RetransmissionTimer {
         Route route();
 
         /** Returns whether any command has no response yet. */
-        boolean awaitsAnswer();
+        boolean awaitsResponse();
 
         /** Retransmits the commands that have no response, because the response is overdue. */
         void retransmit();
@@ -51,7 +51,7 @@ public final class RetransmissionTimer {
     public void requested() {
         if (!queued) {
             queued = true;
-            moved = true;
+            restarts = true;
             queue.add(this);
         }
     }
@@ -59,13 +59,13 @@ public final class RetransmissionTimer {
     /** Restarts the timer, so that the response is overdue after this many sweeps. */
     void restart(int sweeps) {
         firstSweeps = sweeps;
-        moved = true;
+        restarts = true;
         requested();
     }
 
     /** Records that a response has arrived, which restarts the timer at the next sweep. */
     public void answered() {
-        moved = true;
+        restarts = true;
     }
 
     /** Shortens the timeout to one sweep when the timer restarts next. */
@@ -75,18 +75,18 @@ public final class RetransmissionTimer {
 
     /** Counts a sweep; returns whether the timer stays in the queue. */
     boolean sweep() {
-        if (!requester.awaitsAnswer()) {
+        if (!requester.awaitsResponse()) {
             queued = false;
             return false;
         }
-        if (moved) {
-            moved = false;
+        if (restarts) {
+            restarts = false;
             sweepsWithoutResponse = 0;
             limit = soon ? 1 : firstSweeps;
             soon = false;
         } else if (++sweepsWithoutResponse >= limit) {
             sweepsWithoutResponse = 0;
-            limit = Math.min(2 * limit, LONGEST_SWEEPS);
+            limit = Math.min(2 * limit, MAX_SWEEPS);
             requester.retransmit();
         }
         return true;

@@ -84,7 +84,7 @@ final class RetriedCommand implements RetransmissionTimer.Requester {
     }
 
     @Override
-    public boolean awaitsAnswer() {
+    public boolean awaitsResponse() {
         return !ended;
     }
 

@@ -19,7 +19,8 @@ public final class Senders {
     private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
     private final Long2ObjectOpenHashMap<Consumer<ShardEvent>> byNumber = new Long2ObjectOpenHashMap<>();
-    private final Long2ObjectOpenHashMap<Predicate<ShardEvent.Delivered>> askers = new Long2ObjectOpenHashMap<>();
+    private final Long2ObjectOpenHashMap<Predicate<ShardEvent.Delivered>> replyReceivers =
+            new Long2ObjectOpenHashMap<>();
     private final LongSupplier secretNumbers;
     private long last;
 
@@ -58,11 +59,11 @@ public final class Senders {
     /**
      * Registers a connection that receives replies, under a number that cannot be guessed.
      *
-     * @param asker receives each reply, and returns false if it has no memory for it
+     * @param receiver receives each reply, and returns false if it has no memory for it
      */
-    public long addAsker(Predicate<ShardEvent.Delivered> asker) {
+    public long addReplyReceiver(Predicate<ShardEvent.Delivered> receiver) {
         long number = addSecretly(event -> {});
-        askers.put(number, asker);
+        replyReceivers.put(number, receiver);
         return number;
     }
 
@@ -70,9 +71,9 @@ public final class Senders {
      * Passes a reply to its connection. Returns false only if that connection exists and has not accepted the reply.
      */
     boolean offerReply(ShardEvent.Delivered reply) {
-        Predicate<ShardEvent.Delivered> asker = askers.get(reply.sender());
+        Predicate<ShardEvent.Delivered> receiver = replyReceivers.get(reply.sender());
         try {
-            return asker == null || asker.test(reply);
+            return receiver == null || receiver.test(reply);
         } catch (RuntimeException e) {
             LOG.error("a reply could not be delivered", e);
             return false;
@@ -86,7 +87,7 @@ public final class Senders {
 
     public void remove(long sender) {
         byNumber.remove(sender);
-        askers.remove(sender);
+        replyReceivers.remove(sender);
     }
 
     public int size() {

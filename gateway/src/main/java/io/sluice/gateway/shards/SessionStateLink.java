@@ -69,7 +69,7 @@ public final class SessionStateLink implements ConsumerProbe.Target {
 
     public void claim(ClaimCommand claim) {
         if (owner != null) {
-            claiming = ShardCall.start(shards, route, claim, ShardCall.FOR_A_WHILE, this::answered);
+            claiming = ShardCall.start(shards, route, claim, ShardCall.HALF_A_MINUTE, this::answered);
             sender = claiming.sender();
             if (claim.willCount() > 0) {
                 // A shard that considers this gateway lost has published the will. A later repeat would store it again.
@@ -103,12 +103,12 @@ public final class SessionStateLink implements ConsumerProbe.Target {
      * Gives up the claim without publishing the will, drops the waiting changes, and reports the reason to the owner.
      */
     public void lose(ErrorCode code, String message) {
-        Owner told = owner;
-        if (told != null) {
+        Owner notified = owner;
+        if (notified != null) {
             waiting.clear();
             // A retransmitted claim may still be applied, and would cause a second will.
             end(true);
-            told.ended(Refusal.of(code, message));
+            notified.ended(Refusal.of(code, message));
         }
     }
 

@@ -114,7 +114,7 @@ public final class SettleBatcher {
     }
 
     /** Returns whether any command has no response yet. */
-    public boolean awaitsAnswer() {
+    public boolean awaitsResponse() {
         return !pending.isEmpty();
     }
 
@@ -223,7 +223,7 @@ public final class SettleBatcher {
 
     /** Records that the shard has applied the frames up to this one. Returns whether that completed any command. */
     public boolean settled(long lastFrame) {
-        boolean news = false;
+        boolean progressed = false;
         for (Pending head = pending.peekFirst();
                 head != null && head.lastFrame <= lastFrame;
                 head = pending.peekFirst()) {
@@ -231,9 +231,9 @@ public final class SettleBatcher {
             unappliedAcks -= head.acks;
             openTags -= head.acks;
             pending.removeFirst();
-            news = true;
+            progressed = true;
         }
-        return news;
+        return progressed;
     }
 
     /** Retransmits the commands that have no response. The machine ignores those that it has already applied. */

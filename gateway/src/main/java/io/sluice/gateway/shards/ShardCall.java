@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 public final class ShardCall {
     /** A number of retransmissions that takes half a minute. */
-    public static final int FOR_A_WHILE = 5;
+    public static final int HALF_A_MINUTE = 5;
 
     public static final int UNTIL_ANSWERED = Integer.MAX_VALUE;
 

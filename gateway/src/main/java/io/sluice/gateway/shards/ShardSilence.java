@@ -9,24 +9,24 @@ public final class ShardSilence {
     /** How long a request to all partitions waits for one of them. */
     public static final int PATIENCE_MS = 2_000;
 
-    private int owedCount;
+    private int openCount;
     private long sinceNs;
 
     /** Records that a request was sent to which the shard should respond at once. */
     public void asked(long nowNs) {
-        if (owedCount++ == 0) {
+        if (openCount++ == 0) {
             sinceNs = nowNs;
         }
     }
 
     /** Records that such a request has ended. */
     public void answered(long nowNs) {
-        owedCount--;
+        openCount--;
         sinceNs = nowNs;
     }
 
     /** Returns whether requests are open, and none has ended for {@link #PATIENCE_MS}. */
     public boolean lasts(long nowNs) {
-        return owedCount > 0 && nowNs - sinceNs >= PATIENCE_MS * 1_000_000L;
+        return openCount > 0 && nowNs - sinceNs >= PATIENCE_MS * 1_000_000L;
     }
 }

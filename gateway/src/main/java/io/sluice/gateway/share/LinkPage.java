@@ -44,7 +44,7 @@ final class LinkPage implements StreamReader.Sink {
             return offsets.size() - first;
         }
 
-        int heldBytes() {
+        int bufferedBytes() {
             return messages.capacity() + Long.BYTES * offsets.size();
         }
 

@@ -55,7 +55,7 @@ final class LinkPartition implements AdapterAppender.Appended {
     private long endOffset;
     private long lookedMs;
     private long movedMs;
-    private LinkPage.@Nullable Portion held;
+    private LinkPage.@Nullable Portion buffered;
     private BatchThrottle.Claim claim = new BatchThrottle.Claim();
     private @Nullable LinkStep sent;
     private int sentCount;
@@ -112,11 +112,11 @@ final class LinkPartition implements AdapterAppender.Appended {
 
     /** Returns the offsets of the source that are neither copied nor held. */
     long unreadCount() {
-        return Math.max(0, endOffset - (held == null ? position : held.offsetAfter(held.count())));
+        return Math.max(0, endOffset - (buffered == null ? position : buffered.offsetAfter(buffered.count())));
     }
 
     boolean isCopying() {
-        return held != null;
+        return buffered != null;
     }
 
     /** Begins a poll. */
@@ -149,7 +149,7 @@ final class LinkPartition implements AdapterAppender.Appended {
             skipTo(place.firstOffset());
         }
         if (read != null && read.count() > 0) {
-            hold(read);
+            buffer(read);
             phase = Phase.SENDABLE;
         } else {
             passedWithoutMessages(position > before);
@@ -181,7 +181,7 @@ final class LinkPartition implements AdapterAppender.Appended {
 
     /** Appends the next batch if there is one, and if credit and rates allow it. Returns whether it did. */
     boolean trySend(AdapterAppender appender) {
-        LinkPage.Portion messages = held;
+        LinkPage.Portion messages = buffered;
         if (phase != Phase.SENDABLE || messages == null) {
             return false;
         }
@@ -220,14 +220,14 @@ final class LinkPartition implements AdapterAppender.Appended {
         missed = 0;
         movedMs = session.nowMs();
         progressed();
-        if (held != null) {
-            held.remove(sentCount);
+        if (buffered != null) {
+            buffered.remove(sentCount);
             maxCount = Math.min(MAX_BATCH_COUNT, 2 * maxCount);
-            if (held.count() == 0) {
-                hold(null);
+            if (buffered.count() == 0) {
+                buffer(null);
             }
         }
-        phase = held == null ? Phase.READABLE : Phase.SENDABLE;
+        phase = buffered == null ? Phase.READABLE : Phase.SENDABLE;
         session.proceedSoon();
     }
 
@@ -273,17 +273,18 @@ final class LinkPartition implements AdapterAppender.Appended {
             stall.failed(problem);
         }
         // The reader pays for each read, and its consumers need that rate to make room in a full target.
-        readBytes = held == null ? readBytes : 1;
-        hold(null);
+        readBytes = buffered == null ? readBytes : 1;
+        buffer(null);
         phase = Phase.BUSY;
         pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, 2 * pauseMs));
         session.after(pauseMs, this::load);
         session.proceedSoon();
     }
 
-    private void hold(LinkPage.@Nullable Portion messages) {
-        session.charge((messages == null ? 0 : messages.heldBytes()) - (held == null ? 0 : held.heldBytes()));
-        held = messages;
+    private void buffer(LinkPage.@Nullable Portion messages) {
+        session.charge(
+                (messages == null ? 0 : messages.bufferedBytes()) - (buffered == null ? 0 : buffered.bufferedBytes()));
+        buffered = messages;
     }
 
     /** Returns null until the partition has been looked at. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRunner {
     private final LinkHost host;
-    private final CatchUpTurns turns;
+    private final CatchUpThrottle turns;
     private final IntSupplier pageBytes;
     private LinkView link;
 
@@ -27,7 +27,7 @@ final class LinkRunner {
     private @Nullable LinkSession session;
     private LinkStatus.@Nullable Progress progress;
 
-    LinkRunner(LinkHost host, CatchUpTurns turns, LinkView link, IntSupplier pageBytes) {
+    LinkRunner(LinkHost host, CatchUpThrottle turns, LinkView link, IntSupplier pageBytes) {
         this.turns = turns;
         this.host = host;
         this.link = link;

@@ -60,7 +60,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     final List<LinkPartition> partitions = new ArrayList<>();
 
     private final LinkHost host;
-    private final CatchUpTurns turns;
+    private final CatchUpThrottle turns;
     private final LinkView.Course course;
     private final IntSupplier pageBytes;
     private final Peer peer;
@@ -72,7 +72,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     private long timerMs = Long.MAX_VALUE;
     private long polledMs;
     private long nextReadMs = Long.MIN_VALUE;
-    private long heldBytes;
+    private long bufferedBytes;
     private int nextSender;
 
     /**
@@ -81,7 +81,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
      */
     LinkSession(
             LinkHost host,
-            CatchUpTurns turns,
+            CatchUpThrottle turns,
             LinkView link,
             LinkView.Course course,
             IntSupplier pageBytes,
@@ -152,7 +152,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
 
     private void poll() {
         int maxBytes = pageBytes.getAsInt();
-        if (polling || heldBytes > maxBytes) {
+        if (polling || bufferedBytes > maxBytes) {
             return;
         }
         List<LinkPartition> readable =
@@ -266,7 +266,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
 
     /** Charges the reader for messages that wait here. A negative amount releases them. */
     void charge(long bytes) {
-        heldBytes += bytes;
+        bufferedBytes += bytes;
         peer.memory().unsent().add(bytes);
     }
 

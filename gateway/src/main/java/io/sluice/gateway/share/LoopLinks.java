@@ -27,9 +27,9 @@ public final class LoopLinks {
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
     private final LinkHost host;
-    private final LinkBoard board;
+    private final LinkStatusRegistry board;
     private final LongPredicate isOwnTenant;
-    private final CatchUpTurns turns;
+    private final CatchUpThrottle turns;
 
     /** By tenant id and link id. */
     private final Map<Long, Map<Long, LinkRunner>> runners = new HashMap<>();
@@ -38,11 +38,11 @@ public final class LoopLinks {
     private boolean stopped;
 
     /** @param isOwnTenant tests whether the links of a tenant belong to this event loop */
-    public LoopLinks(LinkHost host, LinkBoard board, LongPredicate isOwnTenant) {
+    public LoopLinks(LinkHost host, LinkStatusRegistry board, LongPredicate isOwnTenant) {
         this.host = host;
         this.board = board;
         this.isOwnTenant = isOwnTenant;
-        this.turns = new CatchUpTurns(() -> host.router().contention().level());
+        this.turns = new CatchUpThrottle(() -> host.router().contention().level());
         host.loop().timers().after(UPDATE_EVERY_MS, this::updateAll);
     }
 

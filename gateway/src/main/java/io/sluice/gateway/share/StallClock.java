@@ -37,7 +37,7 @@ final class StallClock {
     String reason() {
         return problem == null
                 ? "the link is throttled by the tenant's rate limits or memory: reduce the tenant's other traffic,"
-+ " or raise its limits"
+                        + " or raise its limits"
                 : problem;
     }
 }

@@ -123,7 +123,7 @@ public interface Operations {
         }
     }
 
-    Future<ClientProducer> openProducer(ClientProducer.OpenRequest wish, ClientProducer.Listener listener);
+    Future<ClientProducer> openProducer(ClientProducer.OpenRequest requested, ClientProducer.Listener listener);
 
     /**
      * Returns the producer with this handle, or null if it has ended.
@@ -166,11 +166,11 @@ public interface Operations {
      *     a later change replaces this one, or the consumer ends. If it is null, a refusal for the tenant's quota is
      *     reported to {@link ClientLink#throttled}
      */
-    void setPrefetch(int handle, PrefetchRequest wish, @Nullable Promise<Long> response);
+    void setPrefetch(int handle, PrefetchRequest requested, @Nullable Promise<Long> response);
 
-    default Future<Long> awaitPrefetch(int handle, PrefetchRequest wish) {
+    default Future<Long> awaitPrefetch(int handle, PrefetchRequest requested) {
         Promise<Long> response = Promise.promise();
-        setPrefetch(handle, wish, response);
+        setPrefetch(handle, requested, response);
         return response.future();
     }
 

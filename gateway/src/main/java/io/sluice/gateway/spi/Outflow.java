@@ -36,5 +36,5 @@ public interface Outflow {
     void wrote(Future<Void> done);
 
     /** Charges a response that is being written separately, ahead of the buffered output. */
-    void wroteAnswer(long bytes, Future<Void> done);
+    void wroteResponse(long bytes, Future<Void> done);
 }

@@ -11,7 +11,7 @@ import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.session.node.ResumeTokens;
 import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.testkit.FakeLink;
-import io.sluice.gateway.testkit.FakeRoutingDoor;
+import io.sluice.gateway.testkit.FakeRoutingGuard;
 import io.sluice.gateway.testkit.FakeShards;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.ManualLoop;
@@ -117,7 +117,7 @@ public final class Harness {
                 settings,
                 tenants,
                 admission,
-                new FakeRoutingDoor(),
+                new FakeRoutingGuard(),
                 FakeTenants.KEYS,
                 shards,
                 new FailedLogins(),

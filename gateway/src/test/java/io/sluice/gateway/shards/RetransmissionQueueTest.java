@@ -17,7 +17,7 @@ class RetransmissionQueueTest {
             }
 
             @Override
-            public boolean awaitsAnswer() {
+            public boolean awaitsResponse() {
                 return true;
             }
 

@@ -78,7 +78,7 @@ class RoutesTest {
         }
 
         @Override
-        public boolean awaitsAnswer() {
+        public boolean awaitsResponse() {
             return waiting;
         }
 

@@ -13,7 +13,7 @@ class LinkSeriesChoiceTest {
     private static final int MAX_SERIES = 3;
 
     private final MicrometerMeters meters = new MicrometerMeters(10, MAX_SERIES);
-    private final LinkBoard board = new LinkBoard(Set::of, meters);
+    private final LinkStatusRegistry board = new LinkStatusRegistry(Set::of, meters);
     private long lastId;
 
     private void add(String reader, long stalledMs, long missedMs, long lag) {

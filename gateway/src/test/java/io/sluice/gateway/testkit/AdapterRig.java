@@ -97,7 +97,7 @@ public final class AdapterRig {
                 settings,
                 tenants,
                 realRates ? realAdmission() : tenants,
-                new FakeRoutingDoor(),
+                new FakeRoutingGuard(),
                 FakeTenants.KEYS,
                 shards,
                 new FailedLogins(),

@@ -37,7 +37,7 @@ public final class TestGateway implements AutoCloseable {
                         loops,
                         tenants,
                         tenants,
-                        new FakeRoutingDoor(),
+                        new FakeRoutingGuard(),
                         FakeTenants.KEYS,
                         shards,
                         meters,

@@ -45,12 +45,12 @@ final class NodeDiskTest {
         Path spare = Files.createFile(segments.resolve("7.spare"));
         Files.write(dir.resolve(HeldSpace.FILE), new byte[(int) RESERVE_BYTES]);
 
-        StartingRoom.make(dir);
+        StartupSpace.make(dir);
         assertThat(spare).exists();
-        StartingRoom.make(dir, () -> Files.exists(spare) ? 0 : RESERVE_BYTES);
+        StartupSpace.make(dir, () -> Files.exists(spare) ? 0 : RESERVE_BYTES);
         assertThat(spare).doesNotExist();
         assertThat(heldBytes()).isEqualTo(RESERVE_BYTES);
-        StartingRoom.make(dir, () -> RESERVE_BYTES - heldBytes());
+        StartupSpace.make(dir, () -> RESERVE_BYTES - heldBytes());
         assertThat(heldBytes()).isEqualTo(RESERVE_BYTES - HeldSpace.PIECE_BYTES);
         assertThat(segment).exists();
     }

@@ -44,7 +44,7 @@ public final class HeavyTenants {
     private long heavyWeights;
     private long periodBeganNs;
     private long pauseEndNs;
-    private boolean held;
+    private boolean paused;
 
     /** The recent usage of one tenant. */
     private static final class Use {
@@ -171,12 +171,12 @@ public final class HeavyTenants {
     }
 
     /** Begins or ends a pause of unknown length. While it lasts, {@link #pauseMs} is at least 1. */
-    public void hold(boolean isHeld) {
-        held = isHeld;
+    public void setPaused(boolean isPaused) {
+        paused = isPaused;
     }
 
     /** Returns how long heavy tenants must still wait, rounded up; 0 if they are not paused. */
     public long pauseMs() {
-        return Math.max(held ? 1 : 0, (pauseEndNs - contention.nowNs() + 999_999) / 1_000_000);
+        return Math.max(paused ? 1 : 0, (pauseEndNs - contention.nowNs() + 999_999) / 1_000_000);
     }
 }

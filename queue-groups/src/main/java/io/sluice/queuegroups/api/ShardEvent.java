@@ -96,10 +96,10 @@ public sealed interface ShardEvent extends Effect {
      *
      * @param subscription the subscription with which the gateway would subscribe to a further partition for this
      *     consumer
-     * @param held for a part of a merged consumer, the unacked messages that its client has received, by ascending tag.
+     * @param unacked for a part of a merged consumer, the unacked messages that its client has received, by ascending tag.
      *     The shard sends the messages after the last of these again
      */
-    record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Held> held) implements ShardEvent {
+    record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Unacked> unacked) implements ShardEvent {
         /**
          * Adjacent unacked messages that the client has already received.
          *
@@ -107,9 +107,9 @@ public sealed interface ShardEvent extends Effect {
          *     message
          * @param failed whether the messages have failed before
          */
-        public record Held(ClientTags tags, int key, long bytes, boolean failed) {
+        public record Unacked(ClientTags tags, int key, long bytes, boolean failed) {
             /** Returns the partition's tag of the last message in the list, or 0 if the list is empty. */
-            public static long lastTag(List<Held> all) {
+            public static long lastTag(List<Unacked> all) {
                 return all.isEmpty() ? 0 : all.get(all.size() - 1).tags().lastTag();
             }
         }

@@ -50,7 +50,7 @@ final class BusPort implements ShardPort {
     private final int[] versions;
 
     /** By shard: a command that needs its version, and all that were sent after it. */
-    private final Map<Integer, List<ShardCommand>> held = new HashMap<>();
+    private final Map<Integer, List<ShardCommand>> waitingByShard = new HashMap<>();
 
     private final MessageConsumer<EventBatch> consumer;
     private final Sharing[] sharing;
@@ -98,20 +98,20 @@ final class BusPort implements ShardPort {
 
     @Override
     public void send(int shard, ShardCommand command) {
-        List<ShardCommand> waiting = held.isEmpty() ? null : held.get(shard);
+        List<ShardCommand> waiting = waitingByShard.isEmpty() ? null : waitingByShard.get(shard);
         if (waiting != null) {
             waiting.add(command);
         } else if (command.isSupportedIn(versions[shard]) || keepAlives.knowsLeader(shard)) {
             gather(shard, command);
         } else {
-            held.put(shard, new ArrayList<>(List.of(command)));
+            waitingByShard.put(shard, new ArrayList<>(List.of(command)));
             ask(shard, List.of());
             context.runOnContext(now -> vertx.setTimer(VERSION_WAIT_MS, fired -> release(shard)));
         }
     }
 
     private void release(int shard) {
-        List<ShardCommand> waiting = held.remove(shard);
+        List<ShardCommand> waiting = waitingByShard.remove(shard);
         if (waiting != null) {
             waiting.forEach(command -> gather(shard, command));
         }

@@ -54,11 +54,11 @@ final class ReplyOutbox {
     boolean send(long origin, long tenantId, ShardEvent.Delivered reply, Consumer<ReplyOutcome> ended) {
         Way way = new Way(origin, tenantId);
         Window known = windows.get(way);
-        long heldBytes = known == null ? 0 : known.untakenBytes + known.gatheredBytes;
+        long bufferedBytes = known == null ? 0 : known.untakenBytes + known.gatheredBytes;
         long bytes = (long) reply.messages().remaining() + REPLY_OVERHEAD_BYTES;
         // A reply that is larger than all windows travels alone.
-        if (heldBytes >= WINDOW_BYTES
-                || !windows.isEmpty() && heldBytes + bytes > FreeShare.limit(freeBytes, 1, MIN_BYTES)) {
+        if (bufferedBytes >= WINDOW_BYTES
+                || !windows.isEmpty() && bufferedBytes + bytes > FreeShare.limit(freeBytes, 1, MIN_BYTES)) {
             return false;
         }
         Window window = windows.computeIfAbsent(way, any -> new Window());

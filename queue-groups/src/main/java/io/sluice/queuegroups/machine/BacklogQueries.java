@@ -5,7 +5,7 @@ import io.sluice.protocol.DeadLetterReason;
 import io.sluice.protocol.ExchangeSpec;
 import io.sluice.protocol.KeySyntax;
 import io.sluice.protocol.QueueOption;
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueRole;
 import io.sluice.queuegroups.api.QueueStats;
@@ -108,15 +108,15 @@ public final class BacklogQueries {
                         .toList();
     }
 
-    /** Returns what the subscriptions of {@link #ofSubscriptions} hold beyond a stream's retention, by name. */
-    public Map<String, HeldRetention> heldRetention(long queueId, String after, int max, long nowMs) {
+    /** Returns what the subscriptions of {@link #ofSubscriptions} keep beyond a stream's retention, by name. */
+    public Map<String, ExcessRetention> excessRetention(long queueId, String after, int max, long nowMs) {
         Queue queue = group.queues().find(queueId);
         if (queue == null || !queue.definition().keepsUnacked()) {
             return Collections.emptyMap();
         }
         return Objects.requireNonNull(queue.namedSubscriptions())
                 .topicSubscriptions()
-                .holds()
+                .floors()
                 .of(named(queue, after, max), nowMs);
     }
 

@@ -5,7 +5,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.MessageFormat;
 import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.Retain;
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.Peek;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueStats;
@@ -81,13 +81,13 @@ public final class QueueQueries {
      *
      * @param nowMs the present time; the machine's time stands still while nothing is due
      */
-    public QueueDetails withHeldRetention(QueueDetails details, long groupId, long queueId, long nowMs) {
+    public QueueDetails withExcessRetention(QueueDetails details, long groupId, long queueId, long nowMs) {
         Queue queue = queue(groupId, queueId);
         NamedSubscriptions named =
                 queue == null || !queue.definition().keepsUnacked() ? null : queue.namedSubscriptions();
         QueueDetails all = details;
         if (named != null) {
-            for (HeldRetention held : named.topicSubscriptions().holds().ofSlowest(nowMs)) {
+            for (ExcessRetention held : named.topicSubscriptions().floors().ofSlowest(nowMs)) {
                 all = held.addTo(all);
             }
         }

@@ -4,7 +4,7 @@ import io.sluice.queuegroups.api.QueueGroupsEnvironment;
 import io.sluice.queuegroups.api.ShardCommand;
 import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.queuegroups.shard.append.ClusterContention;
-import io.sluice.queuegroups.shard.dispatch.TurnClock;
+import io.sluice.queuegroups.shard.dispatch.SliceClock;
 import io.sluice.queuegroups.shard.leader.Disconnects;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.stats.NodeStats;
@@ -18,7 +18,7 @@ record NodeParts(
         Disconnects disconnects,
         ClusterContention contention,
         ShardRouter router,
-        TurnClock turns) {
+        SliceClock turns) {
     /** Adds the tenant's counts in other shards to the command, unless quotas apply to each shard separately. */
     ShardCommand complete(ShardCommand command, int shard, int version) {
         return env.groups().countsPerShard() ? command : stats.census().complete(command, shard, version);

@@ -12,7 +12,7 @@ import io.sluice.queuegroups.api.UsageListener;
 import io.sluice.queuegroups.bus.BusCodecs;
 import io.sluice.queuegroups.bus.BusRouter;
 import io.sluice.queuegroups.shard.append.ClusterContention;
-import io.sluice.queuegroups.shard.dispatch.TurnClock;
+import io.sluice.queuegroups.shard.dispatch.SliceClock;
 import io.sluice.queuegroups.shard.leader.Disconnects;
 import io.sluice.queuegroups.shard.leader.ReplicaDisks;
 import io.sluice.queuegroups.shard.stats.NodeStats;
@@ -41,7 +41,7 @@ public final class ShardNode implements QueueGroups {
     private final ReplicaDisks disks;
     private final Disconnects disconnects;
     private final ClusterContention clusterContention;
-    private final TurnClock turns;
+    private final SliceClock turns;
     private final BusRouter router;
     /** The open logs of the shards that this node holds. */
     private final NavigableMap<Integer, ReplicatedLog> shards = new ConcurrentSkipListMap<>();
@@ -70,7 +70,7 @@ public final class ShardNode implements QueueGroups {
         this.disks = new ReplicaDisks(env.clocks().steadyMs());
         this.disconnects = new Disconnects(env.clocks().steadyMs(), env.groups().gatewayLostMs());
         this.clusterContention = new ClusterContention(env.node().id(), contention, env.placement());
-        this.turns = new TurnClock(contention::nowNs);
+        this.turns = new SliceClock(contention::nowNs);
         this.router = new BusRouter(
                 env.vertx(),
                 env.node(),

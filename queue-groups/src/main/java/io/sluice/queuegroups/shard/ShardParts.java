@@ -130,7 +130,7 @@ final class ShardParts {
         InternalResponses internalResponses = new InternalResponses();
         this.leader = newLeader();
         leader.forgetTenants(tenantId -> env.tenants().name(tenantId).isEmpty());
-        leader.holdEntriesWhile(dispatchers::hasTooManyResponsesWaiting);
+        leader.suspendEntriesWhile(dispatchers::hasTooManyResponsesWaiting);
         this.forwarder = newForwarder();
         this.lockouts = new Lockouts(leader, machine, env.tenants(), clock);
         HeaderReader headers = new HeaderReader(messages, this::propose);

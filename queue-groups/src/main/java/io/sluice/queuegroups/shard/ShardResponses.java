@@ -42,7 +42,7 @@ final class ShardResponses {
     private final Map<ShardQuestion<?, ?>, Answerer> answerers = new IdentityHashMap<>();
     private final ShardReplica replica;
     private final NodeParts node;
-    private final QuestionTurns turns;
+    private final QueryScheduler turns;
 
     private record Answerer(Function<Record, Future<?>> response, DeliveryOptions options) {}
 
@@ -52,7 +52,7 @@ final class ShardResponses {
     ShardResponses(ShardReplica replica, NodeParts node, ShardLeader leader, Readers readers, ShardExports exports) {
         this.replica = replica;
         this.node = node;
-        this.turns = new QuestionTurns(
+        this.turns = new QueryScheduler(
                 node.router().contention(),
                 this::withMachine,
                 (delayMs, task) -> node.env().vertx().setTimer(delayMs, fired -> task.run()));
@@ -210,7 +210,7 @@ final class ShardResponses {
             QueueDetails details = machine.queues().details(queue.groupId(), queue.queueId());
             if (details != null) {
                 long nowMs = machine.timeMs() + idleMs(machine);
-                details = machine.queues().withHeldRetention(details, queue.groupId(), queue.queueId(), nowMs);
+                details = machine.queues().withExcessRetention(details, queue.groupId(), queue.queueId(), nowMs);
                 reports.put(
                         queue.queueId(),
                         new QueueReports.Report(

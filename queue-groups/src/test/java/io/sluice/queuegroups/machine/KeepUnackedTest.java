@@ -12,8 +12,8 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
 import io.sluice.queuegroups.api.DurablePage;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.ExpiryPage;
-import io.sluice.queuegroups.api.HeldRetention;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionStats;
@@ -104,7 +104,7 @@ class KeepUnackedTest {
 
     private QueueDetails details() {
         clients.pass(0);
-        return h.machine.queues().withHeldRetention(h.machine.queues().details(GROUP, QUEUE), GROUP, QUEUE, h.nowMs);
+        return h.machine.queues().withExcessRetention(h.machine.queues().details(GROUP, QUEUE), GROUP, QUEUE, h.nowMs);
     }
 
     private long firstOffset() {
@@ -133,13 +133,13 @@ class KeepUnackedTest {
         h.restart();
 
         long keptCount = limit.equals("maxAgeMs") ? 0 : 2;
-        assertThat(HeldRetention.in(details()))
-                .isEqualTo(new HeldRetention("a", 10 - keptCount, (10 - keptCount) * SIZE));
+        assertThat(ExcessRetention.in(details()))
+                .isEqualTo(new ExcessRetention("a", 10 - keptCount, (10 - keptCount) * SIZE));
         assertThat(h.machine.mutableGroups().find(GROUP).queues().find(QUEUE).nextDueMs())
                 .isEqualTo(Long.MAX_VALUE);
         assertThat(drain(join("a", 3))).isEqualTo(range(1, 10));
         assertThat(firstOffset()).isEqualTo(11 - keptCount);
-        assertThat(HeldRetention.in(details())).isEqualTo(HeldRetention.NONE);
+        assertThat(ExcessRetention.in(details())).isEqualTo(ExcessRetention.NONE);
         assertThat(h.machine.ledgers().usage(TENANT).storageBytes()).isEqualTo(keptCount * SIZE);
         assertThat(missed()).containsExactly(0L);
     }
@@ -206,12 +206,12 @@ class KeepUnackedTest {
         seek("a", StartPosition.offset(6));
         seek("b", StartPosition.offset(4));
         assertThat(firstOffset()).isEqualTo(4);
-        assertThat(HeldRetention.in(details())).isEqualTo(new HeldRetention("b", 5, 5 * SIZE));
+        assertThat(ExcessRetention.in(details())).isEqualTo(new ExcessRetention("b", 5, 5 * SIZE));
 
         clients.apply(new ChangeSubscriptionCommand(QUEUE, ChangeSubscriptionCommand.Change.DELETE, "b")
                 .forGroup(TENANT, GROUP));
         assertThat(firstOffset()).isEqualTo(6);
-        assertThat(HeldRetention.in(details())).isEqualTo(new HeldRetention("a", 3, 3 * SIZE));
+        assertThat(ExcessRetention.in(details())).isEqualTo(new ExcessRetention("a", 3, 3 * SIZE));
     }
 
     @Test
@@ -281,7 +281,7 @@ class KeepUnackedTest {
         publishKeys("x", "x", "y", "x");
         clients.pass(2 * AGE_MS);
         assertThat(details().figures()).containsEntry("unretained", 4L);
-        assertThat(HeldRetention.in(details()).subscription()).isEqualTo("a");
+        assertThat(ExcessRetention.in(details()).subscription()).isEqualTo("a");
 
         define(BY_AGE.with(Map.of("subscriptions", Map.of("a", "y"))));
         publishKeys("y");
@@ -372,7 +372,7 @@ class KeepUnackedTest {
                         .rows())
                 .extracting(ExpiryPage.Row::overdue)
                 .containsExactly(2L);
-        assertThat(HeldRetention.in(details())).isEqualTo(HeldRetention.NONE);
+        assertThat(ExcessRetention.in(details())).isEqualTo(ExcessRetention.NONE);
         h.machine.groups().suspensions(tenant -> false).forEach(clients::apply);
         clients.pass(2 * AGE_MS);
         assertThat(firstOffset()).isEqualTo(3);

@@ -25,7 +25,7 @@ import io.sluice.queuegroups.api.command.PickMessagesCommand;
 import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +140,7 @@ public interface DataShards {
     Future<Optional<ShardEvent.Failed>> tell(int shard, ShardCommand command);
 
     /** Sends a change of exchanges, bindings or policies once. */
-    Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command);
+    Future<RoutingGuard.Answer> changeRouting(int shard, ShardCommand command);
 
     /** The policy of each of these queues that has one, by queue id. Only from format version 4 on. */
     default Future<Map<Long, PolicySpec>> policiesOf(int shard, long groupId, List<Long> queueIds) {

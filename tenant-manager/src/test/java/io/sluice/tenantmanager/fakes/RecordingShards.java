@@ -57,7 +57,7 @@ import io.sluice.queuegroups.api.command.RedriveCommand;
 import io.sluice.queuegroups.api.command.SeekCommand;
 import io.sluice.queuegroups.api.command.TruncateCommand;
 import io.sluice.queuegroups.api.transaction.TransactionPage;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.sluice.tenantmanager.spi.DataShards;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -465,8 +465,8 @@ public final class RecordingShards implements DataShards {
     }
 
     @Override
-    public Future<RoutingDoor.Answer> changeRouting(int shard, ShardCommand command) {
-        return Future.succeededFuture(RoutingDoor.Answer.applied(true));
+    public Future<RoutingGuard.Answer> changeRouting(int shard, ShardCommand command) {
+        return Future.succeededFuture(RoutingGuard.Answer.applied(true));
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.sluice.gateway.session.node.GatewayMeters;
 import io.sluice.gateway.session.node.NodeServices;
 import io.sluice.gateway.session.node.ResumeTokens;
 import io.sluice.gateway.spi.Timers;
-import io.sluice.gateway.testkit.FakeRoutingDoor;
+import io.sluice.gateway.testkit.FakeRoutingGuard;
 import io.sluice.gateway.testkit.FakeTenants;
 import io.sluice.gateway.testkit.TestSettings;
 import io.sluice.gateway.trace.MessageTracer;
@@ -192,7 +192,7 @@ final class SimNode {
                 TestSettings.plain(),
                 directory,
                 admission,
-                new FakeRoutingDoor(),
+                new FakeRoutingGuard(),
                 FakeTenants.KEYS,
                 ready.router(),
                 new FailedLogins(),

@@ -44,7 +44,7 @@ final class ConsumerOpening {
     /** False after a takeover until the shard reports the subscription, which RESUME_CONSUMER does not name. */
     private boolean specKnown;
     /** The unacked deliveries of a resumed part, until its merged consumer has taken them. */
-    private List<ShardEvent.Resumed.Held> unacked = List.of();
+    private List<ShardEvent.Resumed.Unacked> unacked = List.of();
 
     ConsumerOpening(SessionScope scope, QueueRef queue, ConsumerCommands commands) {
         this.scope = scope;
@@ -90,13 +90,13 @@ final class ConsumerOpening {
         spec = response.subscription();
         specKnown = true;
         if (part) {
-            unacked = response.held();
+            unacked = response.unacked();
         }
     }
 
     /** Returns the deliveries of a resumed part that the client has not settled. Later calls return none. */
-    List<ShardEvent.Resumed.Held> takeUnacked() {
-        List<ShardEvent.Resumed.Held> taken = unacked;
+    List<ShardEvent.Resumed.Unacked> takeUnacked() {
+        List<ShardEvent.Resumed.Unacked> taken = unacked;
         unacked = List.of();
         return taken;
     }
@@ -128,7 +128,8 @@ final class ConsumerOpening {
             commands.resendOpen();
             return true;
         }
-        fail(Refusal.of(ErrorCode.UNAVAILABLE, "the shard of queue group " + queue.group() + " does not respond; try again"));
+        fail(Refusal.of(
+                ErrorCode.UNAVAILABLE, "the shard of queue group " + queue.group() + " does not respond; try again"));
         return false;
     }
 

@@ -129,7 +129,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     /** Returns the deliveries of a resumed part that the client has not settled. Later calls return none. */
-    public List<ShardEvent.Resumed.Held> takeUnacked() {
+    public List<ShardEvent.Resumed.Unacked> takeUnacked() {
         return opening.takeUnacked();
     }
 
@@ -331,7 +331,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
             prefetch.reconcile(reported);
             missing.reconcile(reported);
             updatePrefetch();
-            if (awaitsAnswer()) {
+            if (awaitsResponse()) {
                 timer.requested();
             }
         }
@@ -340,7 +340,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     private void onResumed(ShardEvent.Resumed response) {
         opening.onResumed(response, isPart());
         if (isPart()) {
-            deliveries.startAfter(ShardEvent.Resumed.Held.lastTag(response.held()));
+            deliveries.startAfter(ShardEvent.Resumed.Unacked.lastTag(response.unacked()));
         }
         onSubscribed(response.consumer());
     }
@@ -430,10 +430,10 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
     }
 
     @Override
-    public boolean awaitsAnswer() {
+    public boolean awaitsResponse() {
         return switch (state) {
             case OPENING -> true;
-            case ACTIVE -> batcher().awaitsAnswer() || prefetch.awaitsResponse() || missing.awaitsResponse();
+            case ACTIVE -> batcher().awaitsResponse() || prefetch.awaitsResponse() || missing.awaitsResponse();
             case LEAVING -> true;
             case CLOSED -> false;
         };
@@ -551,7 +551,7 @@ public final class ConsumerSession implements RetransmissionTimer.Requester, Con
         missing.close();
         prefetch.stop();
         batcher().flushAll();
-        commands.awaitClient(scope.awaitClientMs());
+        commands.setReturnMs(scope.awaitClientMs());
         command.run();
         timer.requested();
     }

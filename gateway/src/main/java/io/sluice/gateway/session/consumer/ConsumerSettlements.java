@@ -157,7 +157,7 @@ public final class ConsumerSettlements {
         delay.end();
         if (!closed && !scope.flow.operations.holds(flush)) {
             batcher.flush();
-            if (batcher.awaitsAnswer()) {
+            if (batcher.awaitsResponse()) {
                 timer.requested();
             }
         }

@@ -86,7 +86,7 @@ final class MergedDeclare {
      */
     private void call(Route route, DeclareCommand command, List<Route> following) {
         route.silence.asked(scope.loop.timers().nowNs());
-        ShardCall.start(scope.shards, route, command, ShardCall.FOR_A_WHILE, event -> {
+        ShardCall.start(scope.shards, route, command, ShardCall.HALF_A_MINUTE, event -> {
             route.silence.answered(scope.loop.timers().nowNs());
             add(event);
             if (done) {

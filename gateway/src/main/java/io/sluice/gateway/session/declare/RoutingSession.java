@@ -14,7 +14,7 @@ import io.sluice.queuegroups.api.ShardEvent;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.GroupView;
 import io.sluice.tenantmanager.api.QueueAdmin;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public final class RoutingSession {
 
     /**
      * Checks a change in the queue group {@code name}. When the tenant's rate of operations allows, passes it through
-     * the {@link RoutingDoor}, which checks permissions and writes the audit log, to the group's shard. A refusal is
+     * the {@link RoutingGuard}, which checks permissions and writes the audit log, to the group's shard. A refusal is
      * thrown or fails the future.
      *
      * @param group null if the tenant has no group of that name
@@ -66,27 +66,27 @@ public final class RoutingSession {
      *
      * @param onlyRepeats whether the shard must refuse the change if it would create an exchange or a binding
      */
-    private Future<RoutingDoor.Answer> send(
+    private Future<RoutingGuard.Answer> send(
             String name, RoutingChange change, @Nullable GroupView group, boolean onlyRepeats) {
         if (group == null) {
             return Future.succeededFuture(
-                    RoutingDoor.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + name));
+                    RoutingGuard.Answer.refused(ErrorCode.NOT_FOUND, "there is no queue group " + name));
         }
         Route route = scope.route(group);
-        Promise<RoutingDoor.Answer> response = Promise.promise();
+        Promise<RoutingGuard.Answer> response = Promise.promise();
         ShardCall.start(
                 scope.shards,
                 route,
                 ChangeRoutingCommand.of(change, onlyRepeats),
-                ShardCall.FOR_A_WHILE,
+                ShardCall.HALF_A_MINUTE,
                 event -> response.complete(
                         event instanceof ShardEvent.Failed failed
-                                ? RoutingDoor.Answer.refused(failed.code(), failed.explanation())
-                                : RoutingDoor.Answer.applied(event instanceof ShardEvent.RoutingApplied)));
+                                ? RoutingGuard.Answer.refused(failed.code(), failed.explanation())
+                                : RoutingGuard.Answer.applied(event instanceof ShardEvent.RoutingApplied)));
         return response.future();
     }
 
-    private static @Nullable Refusal refusalOf(RoutingDoor.Answer response) {
+    private static @Nullable Refusal refusalOf(RoutingGuard.Answer response) {
         ErrorCode code = response.refusal();
         return code == null ? null : Refusal.of(code, response.message());
     }

@@ -62,7 +62,8 @@ final class MergedSettlements {
         frames.send(frame, outcome, reason, delayMs, named, takeFollowers(outcome, named));
         return waiting.size() <= MAX_WAITING
                 ? null
-                : Refusal.of(ErrorCode.UNAVAILABLE, "too many acks wait for a shard that is unavailable; subscribe again");
+                : Refusal.of(
+                        ErrorCode.UNAVAILABLE, "too many acks wait for a shard that is unavailable; subscribe again");
     }
 
     /** Removes and returns the deliveries that must be requeued behind these, to preserve the order by message key. */

@@ -183,7 +183,7 @@ final class MergedSuspects {
         Map<ConsumerPart, Standing> standings = standings(failing.keySet(), lastTag, failsAll);
         failing.keySet().retainAll(standings.keySet());
         if (logsStandings) {
-            standings.forEach((part, standing) -> part.session.commands().stood(standing));
+            standings.forEach((part, standing) -> part.session.commands().setStanding(standing));
         } else if (!failsAll) {
             failing.keySet().removeIf(part -> standings.get(part) == Standing.BEHIND);
         }

@@ -47,7 +47,8 @@ final class MergedUnsubscribe {
         boolean deletes = delete && allOpen;
         if (delete && !deletes) {
             response = Refusal.of(
-                    ErrorCode.UNAVAILABLE, "unsubscribed, but a partition is unavailable: delete the subscription later");
+                    ErrorCode.UNAVAILABLE,
+                    "unsubscribed, but a partition is unavailable: delete the subscription later");
         }
         for (ConsumerPart part : List.copyOf(parts)) {
             if (part.session.isActive()) {

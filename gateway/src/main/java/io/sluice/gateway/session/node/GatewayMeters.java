@@ -47,7 +47,8 @@ public final class GatewayMeters {
                 "gateway.connections.displaced",
                 "Sockets without a session that were closed to make room for new ones");
         refusedConnections = meters.counter(
-                "gateway.connections.refused", "Deprecated: displaced sockets, and logins over the node's connection limit");
+                "gateway.connections.refused",
+                "Deprecated: displaced sockets, and logins over the node's connection limit");
         sentReplies = meters.counter("gateway.replies.sent", "Replies received from clients");
         deliveredReplies = meters.counter("gateway.replies.delivered", "Replies written to the requesting clients");
         badFrames = meters.counter("gateway.frames.bad", "Connections closed because the client sent invalid data");
@@ -99,7 +100,12 @@ public final class GatewayMeters {
 
     private void gauge(BufferBudget budget, String part) {
         String name = "gateway.memory.bytes";
-        meters.gauge(name, "Bytes buffered for clients: input that is not logged yet, and unsent output", budget::usedBytes, "part", part);
+        meters.gauge(
+                name,
+                "Bytes buffered for clients: input that is not logged yet, and unsent output",
+                budget::usedBytes,
+                "part",
+                part);
     }
 
     /** Returns the counters of the bytes and frames that a protocol reads and writes. */

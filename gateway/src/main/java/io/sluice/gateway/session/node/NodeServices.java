@@ -9,7 +9,7 @@ import io.sluice.queuegroups.api.ShardRouter;
 import io.sluice.tenantmanager.api.Admission;
 import io.sluice.tenantmanager.api.ClusterKeys;
 import io.sluice.tenantmanager.api.Directory;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 
 /**
  * The services that all event loops of the node's gateway share. Each of them is safe for any thread.
@@ -22,7 +22,7 @@ public record NodeServices(
         GatewaySettings settings,
         Directory directory,
         Admission admission,
-        RoutingDoor routing,
+        RoutingGuard routing,
         ClusterKeys keys,
         ShardRouter router,
         FailedLogins failedLogins,

@@ -177,8 +177,8 @@ public final class ProducerSession implements ClientProducer, RetransmissionTime
     }
 
     @Override
-    public boolean awaitsAnswer() {
-        return state == State.OPENING || (state != State.CLOSED && log.awaitsAnswer());
+    public boolean awaitsResponse() {
+        return state == State.OPENING || (state != State.CLOSED && log.awaitsResponse());
     }
 
     @Override

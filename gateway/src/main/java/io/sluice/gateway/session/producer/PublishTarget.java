@@ -199,8 +199,9 @@ final class PublishTarget {
             if (publish.isTransaction()
                     && queue.needsKeys
                     && !haveKeys(publish.messages(), position, section.count())) {
-                return Checked.refused(
-                        Refusal.of(ErrorCode.FORBIDDEN, "queue " + section.queue() + " is a state queue, so each message needs a message key"));
+                return Checked.refused(Refusal.of(
+                        ErrorCode.FORBIDDEN,
+                        "queue " + section.queue() + " is a state queue, so each message needs a message key"));
             }
             largest = Math.max(largest, checked.largestBytes());
             sections.add(

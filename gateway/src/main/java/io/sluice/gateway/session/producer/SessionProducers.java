@@ -94,7 +94,8 @@ public final class SessionProducers {
         String name = request.name();
         GroupView group = lookup.group(request.group());
         if (producers.size() >= max) {
-            String message = "this connection has reached its limit of " + max + " producers (gateway.maxProducersPerConnection): close one, or open another connection";
+            String message = "this connection has reached its limit of " + max
+                    + " producers (gateway.maxProducersPerConnection): close one, or open another connection";
             throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, message);
         } else if (!name.isEmpty() && !Names.isValid(name)) {
             throw Refusal.of(ErrorCode.FORBIDDEN, String.valueOf(Names.problem("producer name", name)));

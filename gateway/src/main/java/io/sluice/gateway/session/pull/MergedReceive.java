@@ -166,7 +166,8 @@ final class MergedReceive implements PartitionPull.Listener, PulledPartitions.Us
             respondEmpty();
         } else if (leftMs() <= -FAIL_AFTER_MS) {
             fail(Refusal.of(
-                    ErrorCode.UNAVAILABLE, "shards of " + shared.queue.home().address() + " do not respond; try again"));
+                    ErrorCode.UNAVAILABLE,
+                    "shards of " + shared.queue.home().address() + " do not respond; try again"));
         } else {
             timers.after(RECHECK_MS, this::checkTime);
         }

@@ -117,7 +117,8 @@ final class PendingReceive implements PullReceive.Client, PartitionPull.Listener
         if (single == null && merged == null) {
             refused(Refusal.of(
                     ErrorCode.THROTTLED,
-                    PullReceives.MAX_OF_TENANT + " pull receives of this tenant are already waiting: open fewer at once"));
+                    PullReceives.MAX_OF_TENANT
+                            + " pull receives of this tenant are already waiting: open fewer at once"));
         } else if (scope.flow.deliverThrottle.paused()) {
             scope.flow.deliverThrottle.await(startRequest);
         } else {

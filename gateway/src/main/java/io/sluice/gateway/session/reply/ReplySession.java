@@ -43,7 +43,7 @@ public final class ReplySession {
     public String open() {
         scope.require(Features.REPLIES, "OPEN_REPLIES");
         if (sender == 0) {
-            sender = scope.shards.senders().addAsker(this::onReply);
+            sender = scope.shards.senders().addReplyReceiver(this::onReply);
         } else {
             scope.takeOperations(1);
         }

@@ -157,7 +157,8 @@ public final class SessionStateClaims {
         int bytes = will.message().remaining();
         if (!scope.principal.permissions().mayPublish(group.name(), will.queue())) {
             return Refusal.of(
-                    ErrorCode.FORBIDDEN, "API key " + scope.principal.keyName() + " may not publish a will to " + address);
+                    ErrorCode.FORBIDDEN,
+                    "API key " + scope.principal.keyName() + " may not publish a will to " + address);
         }
         if (!group.queues().containsKey(will.queue())) {
             return Refusal.of(ErrorCode.NOT_FOUND, "there is no queue " + address + " for the will");
@@ -222,7 +223,8 @@ public final class SessionStateClaims {
                     ? Future.succeededFuture()
                     : Future.failedFuture(Refusal.of(ErrorCode.NOT_FOUND, noStateMessage(group)));
         } else if (bytes > PresenceState.MAX_BYTES) {
-            throw Refusal.of(ErrorCode.TOO_LARGE, "a session state can store at most " + PresenceState.MAX_BYTES + " bytes");
+            throw Refusal.of(
+                    ErrorCode.TOO_LARGE, "a session state can store at most " + PresenceState.MAX_BYTES + " bytes");
         }
         Future<Void> response = claimedState.requests.open(bytes, done -> {
             Runnable send = () -> claimedState.link.change(change, done);

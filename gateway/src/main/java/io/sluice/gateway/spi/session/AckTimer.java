@@ -110,14 +110,14 @@ public final class AckTimer {
     /**
      * Begins the grace period, because the timed-out message is being requeued. Call it before {@link #watch}.
      *
-     * @param holdsKey whether the client's work on that message can block further messages, even while it settles
+     * @param blocksKey whether the client's work on that message can block further messages, even while it settles
      *     others
      */
-    public void beginGrace(boolean holdsKey) {
+    public void beginGrace(boolean blocksKey) {
         if (settledSinceGrace) {
             settledSinceGrace = false;
             graceEndMs = nowMs() + GRACE_TIMEOUTS * timeoutMs;
-            lateTag = holdsKey ? tag : 0;
+            lateTag = blocksKey ? tag : 0;
         }
     }
 

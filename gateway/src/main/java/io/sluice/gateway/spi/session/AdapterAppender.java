@@ -160,8 +160,8 @@ public final class AdapterAppender {
         byGroup.put(group, producer);
         // A producer that rejects publishes over a rate reserves no tokens for its credit. Batches wait for the rate
         // limits in isReady instead.
-        ClientProducer.OpenRequest wish = new ClientProducer.OpenRequest(group, "", true, true);
-        core.ask(session -> session.openProducer(wish, producer)).onComplete(outcome -> {
+        ClientProducer.OpenRequest requested = new ClientProducer.OpenRequest(group, "", true, true);
+        core.ask(session -> session.openProducer(requested, producer)).onComplete(outcome -> {
             if (outcome.cause() instanceof Refusal refusal) {
                 byGroup.remove(group);
                 listener.notOpened(group, refusal);

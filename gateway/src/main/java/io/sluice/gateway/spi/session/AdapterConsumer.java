@@ -233,11 +233,11 @@ public final class AdapterConsumer {
         return changePrefetch(new PrefetchRequest(0, 1, false, true));
     }
 
-    private Future<?> changePrefetch(PrefetchRequest wish) {
+    private Future<?> changePrefetch(PrefetchRequest requested) {
         int number = ++prefetchChanges;
         Future<Long> never = Promise.<Long>promise().future();
         return session.requests.ask(core -> number == prefetchChanges && closed == null
-                ? core.awaitPrefetch(handle, wish)
+                ? core.awaitPrefetch(handle, requested)
                         .compose(tag -> number == prefetchChanges ? Future.succeededFuture(tag) : never)
                 : never);
     }

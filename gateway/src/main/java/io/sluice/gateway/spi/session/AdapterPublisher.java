@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdapterPublisher implements BufferedPublishers.Callbacks {
     /** The limits of the buffer for {@link #publishOrRefuse}. */
-    private static final BufferedPublishers.Bounds HELD = new BufferedPublishers.Bounds(4 << 20, 1_000);
+    private static final BufferedPublishers.Bounds BUFFER_LIMITS = new BufferedPublishers.Bounds(4 << 20, 1_000);
 
     private final AdapterSession session;
     private @Nullable BufferedPublishers producers;
@@ -81,7 +81,7 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
     public void publishOrRefuse(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         BufferedPublish publish = new BufferedPublish(outcome, queue.queue(), 0, false, message);
         openBytes += publish.bufferedBytes();
-        producers(HELD).publish(queue, "", publish);
+        producers(BUFFER_LIMITS).publish(queue, "", publish);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
      * message waits for credit without a time limit.
      */
     public void publishPatiently(QueueAddress queue, ByteBuffer message, Outcome outcome) {
-        producers(HELD);
+        producers(BUFFER_LIMITS);
         publish(queue.group(), new BufferedPublish(outcome, queue.queue(), 0, false, message));
     }
 

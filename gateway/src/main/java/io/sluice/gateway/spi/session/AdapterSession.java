@@ -199,16 +199,16 @@ public final class AdapterSession {
             return traits;
         }
 
-        private void tell(Runnable news) {
+        private void unlessEnded(Runnable callback) {
             if (!ended) {
-                news.run();
+                callback.run();
             }
         }
 
-        private void toConsumer(int handle, Consumer<AdapterConsumer> news) {
+        private void toConsumer(int handle, Consumer<AdapterConsumer> callback) {
             AdapterConsumer consumer = consumers.get(handle);
             if (consumer != null && !ended) {
-                news.accept(consumer);
+                callback.accept(consumer);
             }
         }
 
@@ -235,34 +235,34 @@ public final class AdapterSession {
         @Override
         public void loggedIn(Welcome welcome) {
             maxPublishBytes = ended ? 0 : welcome.maxMessageBytes();
-            tell(client::loggedIn);
+            unlessEnded(client::loggedIn);
         }
 
         @Override
         public void refused(Refusal refusal) {
             sentAway |= !ended && refusal.code != ErrorCode.BAD_FRAME;
-            tell(() -> client.refused(refusal.code, refusal.reason));
+            unlessEnded(() -> client.refused(refusal.code, refusal.reason));
         }
 
         @Override
         public void sentAway(Dismissal dismissal) {
             sentAway |= !ended;
-            tell(() -> client.sentAway(dismissal.code(), dismissal.message()));
+            unlessEnded(() -> client.sentAway(dismissal.code(), dismissal.message()));
         }
 
         @Override
         public void sessionStateLost(String group, Refusal why) {
-            tell(() -> client.sessionStateLost(why.code, why.reason));
+            unlessEnded(() -> client.sessionStateLost(why.code, why.reason));
         }
 
         @Override
         public void replied(long number, ByteBuffer message) {
-            tell(() -> client.replied(number, message));
+            unlessEnded(() -> client.replied(number, message));
         }
 
         @Override
         public void heartbeatDue() {
-            tell(client::heartbeatDue);
+            unlessEnded(client::heartbeatDue);
         }
 
         @Override

@@ -32,7 +32,7 @@ public final class AdapterTransaction {
 
     public void publish(Publish.Section target, ByteBuffer message) {
         BufferedPublish publish = BufferedPublish.of(null, target, 0, message);
-        hold(publish.bufferedBytes());
+        reserve(publish.bufferedBytes());
         publishes.add(publish);
     }
 
@@ -58,7 +58,7 @@ public final class AdapterTransaction {
 
     /** Adds a direct reply that the adapter sends itself, when {@code send} runs after the commit. */
     public void reply(ByteBuffer message, Runnable send) {
-        hold(REPLY_BYTES + message.remaining());
+        reserve(REPLY_BYTES + message.remaining());
         replies.add(send);
     }
 
@@ -70,8 +70,8 @@ public final class AdapterTransaction {
         return refusal.code == ErrorCode.NOT_FOUND || refusal.code == ErrorCode.UNAVAILABLE;
     }
 
-    private void hold(int bytes) {
-        bound("bytes", bufferedBytes + bytes, session.maxPublishBytes());
+    private void reserve(int bytes) {
+        checkLimit("bytes", bufferedBytes + bytes, session.maxPublishBytes());
         // Without memory the socket would not be read, and the commit that frees it could never arrive.
         if (session.uncommittedBytes > BatchSender.MAX_BUFFERED_BYTES
                 && !session.peer.inflow().hasRoomFor(bufferedBytes + bytes)) {
@@ -103,13 +103,13 @@ public final class AdapterTransaction {
      */
     public BufferedPublish toPublish(List<byte[]> receipts, AdapterPublisher.Outcome outcome) {
         BufferedPublish all = BufferedPublish.atomic(outcome, publishes, receipts, List.copyOf(settlements));
-        bound("changes of the destination", all.sections().size(), Publish.MAX_SECTIONS);
-        bound("ranges of deliveries", settlements.size(), TagSettlement.MAX_COUNT);
-        bound("acks of pulled messages", receipts.size(), SettleReceipts.MAX_RECEIPTS);
+        checkLimit("changes of the destination", all.sections().size(), Publish.MAX_SECTIONS);
+        checkLimit("ranges of deliveries", settlements.size(), TagSettlement.MAX_COUNT);
+        checkLimit("acks of pulled messages", receipts.size(), SettleReceipts.MAX_RECEIPTS);
         return all;
     }
 
-    private static void bound(String what, long count, int max) {
+    private static void checkLimit(String what, long count, int max) {
         if (count > max) {
             throw refusal("the transaction has " + count + " " + what + ", at most " + max + " are allowed");
         }

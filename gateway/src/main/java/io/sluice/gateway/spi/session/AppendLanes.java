@@ -106,7 +106,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         Append append = new Append(count, messages, patient, session.nowMs(), Promise.promise());
         lane.waiting.add(append);
         busy.add(lane);
-        hold(append, 1);
+        charge(append, 1);
         sendSoon();
         planTick();
         return append.stored.future();
@@ -164,7 +164,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         }
     }
 
-    private void hold(Append append, int sign) {
+    private void charge(Append append, int sign) {
         boolean wasFull = waitingBytes > MAX_WAITING_BYTES;
         long bytes = sign * append.heapBytes();
         waitingBytes += bytes;
@@ -223,11 +223,11 @@ public final class AppendLanes implements AdapterAppender.Listener {
         private Claim claim = new Claim();
         private long producerId = newProducerId();
         private int sequence;
-        private boolean underWay;
+        private boolean inFlight;
         private boolean backsOff;
         private boolean inDoubt;
         private long throttledMs = Long.MIN_VALUE;
-        private long givesUpMs = Long.MAX_VALUE;
+        private long deadlineMs = Long.MAX_VALUE;
         private long refusedBytes;
 
         Lane(QueueAddress address) {
@@ -236,7 +236,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
         /** Sends the lane's next batch, or retries its current one. Returns whether a batch was sent. */
         boolean send() {
-            if (underWay || backsOff) {
+            if (inFlight || backsOff) {
                 return false;
             }
             List<Append> next = batch.isEmpty() ? nextBatch() : batch;
@@ -252,10 +252,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
                 return false;
             }
             if (batch.isEmpty()) {
-                next.forEach(taken -> hold(waiting.remove(), -1));
+                next.forEach(taken -> charge(waiting.remove(), -1));
             }
             batch = next;
-            underWay = true;
+            inFlight = true;
             chargeRefused(0);
             claim = new Claim();
             appender.append(address, new Stamp(producerId, 0, sequence, true), count, joined(bytes), this);
@@ -301,7 +301,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
 
         @Override
         public void refused(Refusal refusal) {
-            underWay = false;
+            inFlight = false;
             inDoubt |= refusal.code == ErrorCode.UNAVAILABLE
                     || refusal.code == ErrorCode.INTERNAL
                     || refusal.code == ErrorCode.CONFLICT;
@@ -322,8 +322,8 @@ public final class AppendLanes implements AdapterAppender.Listener {
         void failed(Refusal refusal) {
             backsOff = true;
             boolean patient = (batch.isEmpty() ? waiting : batch).stream().anyMatch(Append::patient);
-            givesUpMs = Math.min(givesUpMs, session.nowMs() + (patient ? MAX_OUTAGE_MS : outageMs));
-            if ((refusal.code.retryable() || refusal.code == ErrorCode.NOT_FOUND) && session.nowMs() < givesUpMs) {
+            deadlineMs = Math.min(deadlineMs, session.nowMs() + (patient ? MAX_OUTAGE_MS : outageMs));
+            if ((refusal.code.retryable() || refusal.code == ErrorCode.NOT_FOUND) && session.nowMs() < deadlineMs) {
                 return;
             }
             if (inDoubt) {
@@ -345,7 +345,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
         void refuseWaiting(Refusal refusal) {
             List<Append> refused = List.copyOf(waiting);
             waiting.clear();
-            refused.forEach(append -> hold(append, -1));
+            refused.forEach(append -> charge(append, -1));
             refused.forEach(append -> append.stored.fail(refusal));
         }
 
@@ -353,10 +353,10 @@ public final class AppendLanes implements AdapterAppender.Listener {
             List<Append> ended = batch;
             batch = List.of();
             chargeRefused(0);
-            underWay = false;
+            inFlight = false;
             backsOff = false;
             inDoubt = false;
-            givesUpMs = Long.MAX_VALUE;
+            deadlineMs = Long.MAX_VALUE;
             sendSoon();
             return ended;
         }
@@ -374,7 +374,7 @@ public final class AppendLanes implements AdapterAppender.Listener {
                 Refusal refusal = throttled
                         ? Refusal.of(ErrorCode.THROTTLED, OVER_RATE)
                         : Refusal.of(ErrorCode.UNAVAILABLE, NO_SHARD);
-                hold(append, -1);
+                charge(append, -1);
                 session.core.countRejected(refusal.code, append.count);
                 append.stored.fail(refusal);
             }

@@ -13,7 +13,7 @@ package io.sluice.gateway.spi.session;
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class CreditPrefetch {
-    private static final int HOLD_MS = 200;
+    private static final int WITHDRAW_AFTER_MS = 200;
     private static final int EXACT_UP_TO = 16;
     public static final int FIRST_BYTES = 256 * 1024;
     private static final int MAX_BYTES = 1 << 30;
@@ -27,7 +27,7 @@ public final class CreditPrefetch {
     private static final int AMPLE_CONSUMERS = 2;
 
     /** The time that the leader gets for its selector scan, before a drain concludes that no message is ready. */
-    private static final int SCREENING_MS = 100;
+    private static final int SELECTOR_SCAN_MS = 100;
 
     private final Receiver consumer;
     private final AdapterSession session;
@@ -179,7 +179,7 @@ public final class CreditPrefetch {
         long asOf = eventCount;
         int cancelled = cancelCount;
         busy = true;
-        session.after(selects ? SCREENING_MS : 0, () -> {
+        session.after(selects ? SELECTOR_SCAN_MS : 0, () -> {
             if (cancelled == cancelCount) {
                 send(() -> emptyAtEvent = asOf);
             }
@@ -190,7 +190,7 @@ public final class CreditPrefetch {
         if (consumer.hasBuffered() && !watching) {
             watching = true;
             long sentCount = consumer.sentCount();
-            session.after(HOLD_MS, () -> {
+            session.after(WITHDRAW_AFTER_MS, () -> {
                 watching = false;
                 if (consumer.sentCount() == sentCount && consumer.credit() == 0) {
                     withdraw();
@@ -200,7 +200,7 @@ public final class CreditPrefetch {
         }
     }
 
-    private void send(Runnable inForce) {
+    private void send(Runnable whenEffective) {
         if (ended) {
             return;
         }
@@ -214,7 +214,7 @@ public final class CreditPrefetch {
             if (response.failed()) {
                 consumer.prefetchFailed(response.cause());
             } else {
-                inForce.run();
+                whenEffective.run();
                 review();
             }
         });

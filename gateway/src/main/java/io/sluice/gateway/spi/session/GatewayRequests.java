@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * of a rate limit, and for 20 s for other causes.
  */
 public final class GatewayRequests {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long RETRY_PERIOD_NS = TimeUnit.SECONDS.toNanos(20);
     private static final int MIN_RETRY_MS = 100;
 
     private final ClientConnection core;
@@ -38,12 +38,12 @@ public final class GatewayRequests {
      * from the request.
      */
     public <T> Future<T> ask(Function<Operations, Future<T>> request) {
-        return patiently(() -> askOnce(request), timers.nowNs(), 0);
+        return withRetries(() -> askOnce(request), timers.nowNs(), 0);
     }
 
     /** Runs an administrative change with retries. A refused verdict fails the future with a {@link Refusal}. */
     public Future<Void> administer(Supplier<Future<Verdict>> change) {
-        return patiently(() -> change.get().compose(GatewayRequests::admitted), timers.nowNs(), 0);
+        return withRetries(() -> change.get().compose(GatewayRequests::admitted), timers.nowNs(), 0);
     }
 
     private static Future<Void> admitted(Verdict verdict) {
@@ -77,7 +77,7 @@ public final class GatewayRequests {
      * @param sinceNs the time of the first attempt
      * @param heldMs how long the request has waited for rate limits since then
      */
-    private <T> Future<T> patiently(Supplier<Future<T>> attempt, long sinceNs, long heldMs) {
+    private <T> Future<T> withRetries(Supplier<Future<T>> attempt, long sinceNs, long heldMs) {
         if (ended) {
             return closed();
         }
@@ -85,12 +85,12 @@ public final class GatewayRequests {
             if (cause instanceof Refusal refusal
                     && refusal.code.retryable()
                     && heldMs < Hold.MAX_MS
-                    && (refusal.ofRate || timers.nowNs() - sinceNs < PATIENCE_NS + heldMs * 1_000_000)) {
+                    && (refusal.ofRate || timers.nowNs() - sinceNs < RETRY_PERIOD_NS + heldMs * 1_000_000)) {
                 long pauseMs = Math.max(MIN_RETRY_MS, refusal.retryAfterMs);
                 Promise<Void> waited = Promise.promise();
                 timers.after(pauseMs, waited::complete);
                 return waited.future()
-                        .compose(due -> patiently(attempt, sinceNs, heldMs + (refusal.ofRate ? pauseMs : 0)));
+                        .compose(due -> withRetries(attempt, sinceNs, heldMs + (refusal.ofRate ? pauseMs : 0)));
             }
             return Future.failedFuture(cause);
         });

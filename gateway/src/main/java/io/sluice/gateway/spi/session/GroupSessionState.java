@@ -47,7 +47,7 @@ public final class GroupSessionState implements AdapterClient {
 
     private static final String NOT_STORED = "a consumer group could not be stored: ";
     private static final String DELETE_COMMAND = "sluice presence delete";
-    private static final int PATIENCE_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
     private static final int MAX_HELD_MS = 300_000;
     private static final int ENTRY_HEAP_BYTES = 128;
     private static final int SMALL_READ_BYTES = 16 * 1024;
@@ -72,10 +72,10 @@ public final class GroupSessionState implements AdapterClient {
     /** The entries that are sent with each change, and that identify the claim from which the copy was made. */
     private Map<String, String> fence = Map.of();
 
-    private boolean asking = true;
+    private boolean awaitsResponse = true;
 
     /** The remaining time to wait for the response to the claim or change in flight. */
-    private long patienceMs;
+    private long timeoutLeftMs;
 
     private long offsetBytes;
     private int readCount;
@@ -139,7 +139,7 @@ public final class GroupSessionState implements AdapterClient {
                 .askOnce(session -> session.claim(key.home(), clientId, ClaimMode.RESUME, RETENTION_MS, null))
                 .onComplete(response -> {
                     if (response.succeeded()) {
-                        asking = false;
+                        awaitsResponse = false;
                         response.result().state().forEach(this::copyClaimed);
                         fence = stored().fence();
                         fence.keySet().forEach(name -> copy(name, ""));
@@ -158,7 +158,7 @@ public final class GroupSessionState implements AdapterClient {
      * is known, and extends the timeout.
      */
     private void awaitAnswer() {
-        patienceMs = PATIENCE_MS + Math.min(MAX_HELD_MS, gateway.core.operationsPauseMs());
+        timeoutLeftMs = TIMEOUT_MS + Math.min(MAX_HELD_MS, gateway.core.operationsPauseMs());
     }
 
     public StoredConsumerGroup stored() {
@@ -236,7 +236,7 @@ public final class GroupSessionState implements AdapterClient {
     }
 
     private void sendNext() {
-        if (asking || pieces.isEmpty()) {
+        if (awaitsResponse || pieces.isEmpty()) {
             return;
         }
         Map<String, String> merged = new HashMap<>(fence);
@@ -252,7 +252,7 @@ public final class GroupSessionState implements AdapterClient {
         }
         int sentCount = count;
         singleCount = Math.max(0, singleCount - 1);
-        asking = true;
+        awaitsResponse = true;
         gateway.requests
                 .askOnce(session -> session.changeSessionState(key.home(), SessionStateChange.set(merged)))
                 .onComplete(response -> answered(sentCount, response));
@@ -274,7 +274,7 @@ public final class GroupSessionState implements AdapterClient {
             report(response.cause());
             take().done.fail(failures.apply(Failure.FULL));
         }
-        asking = false;
+        awaitsResponse = false;
         sendNext();
     }
 
@@ -374,7 +374,7 @@ public final class GroupSessionState implements AdapterClient {
     }
 
     public boolean isBusy() {
-        return asking || !steps.isEmpty();
+        return awaitsResponse || !steps.isEmpty();
     }
 
     public boolean hasEnded() {
@@ -386,8 +386,8 @@ public final class GroupSessionState implements AdapterClient {
      * the clients look for their coordinator again.
      */
     public void pass(long elapsedMs) {
-        patienceMs -= elapsedMs;
-        if (asking && patienceMs < 0) {
+        timeoutLeftMs -= elapsedMs;
+        if (awaitsResponse && timeoutLeftMs < 0) {
             close();
         }
     }

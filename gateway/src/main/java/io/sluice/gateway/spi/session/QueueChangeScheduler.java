@@ -35,13 +35,13 @@ public final class QueueChangeScheduler<T> {
     private static final int MAX_AT_ONCE = 4;
 
     private static final int FIRST_PAUSE_MS = 20;
-    private static final int LONGEST_PAUSE_MS = 1_000;
+    private static final int MAX_PAUSE_MS = 1_000;
 
     /** The heap that a call uses, including its futures. */
     private static final int CALL_BYTES = 500;
 
     private final Timers timers;
-    private final Predicate<T> isOpen;
+    private final Predicate<T> needsRetry;
     private final T tooLate;
     private final Map<Long, TenantCalls> tenants = new HashMap<>();
 
@@ -55,11 +55,11 @@ public final class QueueChangeScheduler<T> {
             AdapterSession client, String name, long endNs, Supplier<Future<T>> attempt, Promise<T> outcome) {}
 
     /**
-     * @param isOpen returns whether an outcome requires another attempt
+     * @param needsRetry returns whether an outcome requires another attempt
      * @param tooLate the outcome of a call that times out before its first attempt
      */
-    public QueueChangeScheduler(Timers timers, Predicate<T> isOpen, T tooLate) {
-        this.isOpen = isOpen;
+    public QueueChangeScheduler(Timers timers, Predicate<T> needsRetry, T tooLate) {
+        this.needsRetry = needsRetry;
         this.tooLate = tooLate;
         this.timers = timers;
     }
@@ -126,8 +126,8 @@ public final class QueueChangeScheduler<T> {
         }
         // Inside compose, an exception fails the call, which lets the tenant's next call begin.
         Future.succeededFuture().compose(begun -> call.attempt.get()).onComplete(ended -> {
-            if (ended.succeeded() && isOpen.test(ended.result())) {
-                timers.after(pauseMs, () -> attempt(call, Math.min(2 * pauseMs, LONGEST_PAUSE_MS), ended.result()));
+            if (ended.succeeded() && needsRetry.test(ended.result())) {
+                timers.after(pauseMs, () -> attempt(call, Math.min(2 * pauseMs, MAX_PAUSE_MS), ended.result()));
             } else {
                 call.outcome.handle(ended);
             }

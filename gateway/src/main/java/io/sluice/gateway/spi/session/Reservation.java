@@ -40,7 +40,7 @@ public final class Reservation {
     private @Nullable LongSupplier progress;
 
     private long lastProgress;
-    private int heldSeconds;
+    private int loanSeconds;
     private int stalledSeconds;
 
     private Reservation(@Nullable GrowthCharge growth, @Nullable Wire wire, long bytes, boolean lent) {
@@ -58,12 +58,12 @@ public final class Reservation {
      *     caller refuses the work instead of waiting
      */
     public static @Nullable Reservation forOutput(Peer peer, long bytes, @Nullable Runnable retry) {
-        Reservation room =
+        Reservation reservation =
                 bytes == 0 ? NONE : take(peer.outputGrowth(), peer instanceof Wire wire ? wire : null, bytes, retry);
-        if (room != null && room.lent) {
-            room.progress = peer::outputProgress;
+        if (reservation != null && reservation.lent) {
+            reservation.progress = peer::outputProgress;
         }
-        return room;
+        return reservation;
     }
 
     /** Like {@link #forOutput}, for the expansion of the client's input. */
@@ -97,9 +97,9 @@ public final class Reservation {
         Runnable attempt = new Runnable() {
             @Override
             public void run() {
-                Reservation room = reserve.apply(this);
-                if (room != null) {
-                    reserved.accept(room);
+                Reservation reservation = reserve.apply(this);
+                if (reservation != null) {
+                    reserved.accept(reservation);
                 }
             }
         };
@@ -134,14 +134,14 @@ public final class Reservation {
         if (!lent || from.isClosed()) {
             return;
         }
-        heldSeconds++;
+        loanSeconds++;
         if (progress != null) {
             long now = progress.getAsLong();
             // In the first second, the socket's buffers fill whether or not the client reads.
-            stalledSeconds = now == lastProgress || heldSeconds == 1 ? stalledSeconds + 1 : 0;
+            stalledSeconds = now == lastProgress || loanSeconds == 1 ? stalledSeconds + 1 : 0;
             lastProgress = now;
         }
-        boolean overdue = heldSeconds >= LOAN_SECONDS && from.isLoanAwaited()
+        boolean overdue = loanSeconds >= LOAN_SECONDS && from.isLoanAwaited()
                 || stalledSeconds >= LOAN_SECONDS && from.blocksTenant(wire == null);
         if (overdue && whenOverdue != null) {
             whenOverdue.run();

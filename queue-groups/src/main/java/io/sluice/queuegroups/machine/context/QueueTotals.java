@@ -48,7 +48,7 @@ public final class QueueTotals {
     private @Nullable BiConsumer<Run, DeadLetterReason> onDeadLetter;
 
     /** Null unless these are the totals of a work queue. */
-    private @Nullable BooleanSupplier holdsExpired;
+    private @Nullable BooleanSupplier keepsExpired;
 
     private boolean workPaused;
     private String subscription = "";
@@ -102,7 +102,7 @@ public final class QueueTotals {
         copyCounters(new QueueTotals(context, definition));
         storage = shared;
         topicTotals = topic;
-        holdsExpired = null;
+        keepsExpired = null;
     }
 
     /** Reverses {@link #joinTopic}: turns the totals of a subscription into those of a work queue. */
@@ -156,13 +156,13 @@ public final class QueueTotals {
         workPaused = paused;
     }
 
-    public void holdExpiredWhile(BooleanSupplier condition) {
-        holdsExpired = condition;
+    public void keepExpiredWhile(BooleanSupplier condition) {
+        keepsExpired = condition;
     }
 
     /** Returns whether a dispatch must not take expired messages from the source, because their expiry is paused. */
-    public boolean holdsExpired() {
-        return holdsExpired != null && holdsExpired.getAsBoolean();
+    public boolean keepsExpired() {
+        return keepsExpired != null && keepsExpired.getAsBoolean();
     }
 
     /**

@@ -118,8 +118,8 @@ final class Producers implements IdleProducers {
         String name = open.name();
         String keyName = open.keyName();
         Producer existing = byName.get(name);
-        Producer held = byClient.get(client);
-        if (held != null && held != existing && client.equals(held.owner())) {
+        Producer owned = byClient.get(client);
+        if (owned != null && owned != existing && client.equals(owned.owner())) {
             refuse(client, ErrorCode.ALREADY_EXISTS, "this producer number is open under another name");
         } else if (existing != null && !List.of(keyName, open.deletedKeyName()).contains(existing.keyName())) {
             context.emit(client, new ShardEvent.ProducerOwned(client.sender(), existing.keyName()));
@@ -128,8 +128,8 @@ final class Producers implements IdleProducers {
         } else if (existing == null && !ensureCapacity()) {
             refuse(client, ErrorCode.QUOTA_EXCEEDED, limitMessage());
         } else {
-            if (held != null && held != existing) {
-                held.clearFencedOwner();
+            if (owned != null && owned != existing) {
+                owned.clearFencedOwner();
                 byClient.remove(client);
             }
             Producer producer = existing == null ? add(create(name, keyName)) : existing;
@@ -245,11 +245,11 @@ final class Producers implements IdleProducers {
      * held for a move.
      */
     void requestRetry() {
-        String held = "the queue group was held for a move; retry";
+        String owned = "the queue group was held for a move; retry";
         for (Producer producer : byName.values()) {
             ClientKey owner = producer.owner();
             if (owner != null) {
-                context.fail(owner, CommandType.PUBLISH, ErrorCode.UNAVAILABLE, held);
+                context.fail(owner, CommandType.PUBLISH, ErrorCode.UNAVAILABLE, owned);
             }
         }
     }

@@ -248,20 +248,20 @@ public final class QueueSurveyor {
     /** Estimates how many more messages would expire soon under the next definition, or after an undeletion. */
     private long expiringUnder(QueueDefinition next, Queue queue, long storedCount, long arrivingCount) {
         QueueDefinition current = queue.definition();
-        long max = next.keepsUnacked() ? Math.min(storedCount, queue.unheldCount()) : storedCount;
+        long max = next.keepsUnacked() ? Math.min(storedCount, queue.removableCount()) : storedCount;
         if (queues.softDeleted().isFrozen(current.queueId())) {
             // Expiry in a delayed exchange's queue delivers a message, so it is no loss.
             return current.isDelayQueue() || current.isState()
                     ? 0
                     : Math.min(max, expiringAfterUndelete(queue, next.ttl()));
         }
-        boolean releasesHolds = current.keepsUnacked() && !next.keepsUnacked();
-        if (!releasesHolds && !QueueSurvey.shortensLife(current.options(), next.options())) {
+        boolean removesFloors = current.keepsUnacked() && !next.keepsUnacked();
+        if (!removesFloors && !QueueSurvey.shortensLife(current.options(), next.options())) {
             return 0;
         }
         // The TTL of a forwarded or merged message starts when the message arrives.
         boolean expiresArrivals = next.ttl().ms() > 0 && next.ttl().ms() <= QueueSurvey.SOON_MS;
-        return Math.min(max, expiring(queue, releasesHolds ? Ttl.NEVER : current.ttl(), next.ttl()))
+        return Math.min(max, expiring(queue, removesFloors ? Ttl.NEVER : current.ttl(), next.ttl()))
                 + (expiresArrivals ? arrivingCount + waitingToMerge(current) : 0);
     }
 

@@ -50,9 +50,9 @@ public final class OverdueCount {
      */
     public static OverdueCount of(Queue queue, long nowMs, int maxDecodeCost) {
         OverdueCount count = includingHeld(queue, nowMs, maxDecodeCost);
-        long unheldCount = queue.unheldCount();
-        count.overdue = Math.min(count.overdue, unheldCount);
-        count.expiring = Math.min(count.expiring, unheldCount);
+        long removableCount = queue.removableCount();
+        count.overdue = Math.min(count.overdue, removableCount);
+        count.expiring = Math.min(count.expiring, removableCount);
         return count;
     }
 

@@ -284,10 +284,10 @@ public interface Queue {
     void write(StateWriter out);
 
     /** Returns how many messages can expire at most, since no subscription holds them through {@code keepUnacked}. */
-    default long unheldCount() {
+    default long removableCount() {
         NamedSubscriptions named = namedSubscriptions();
         return named == null || !definition().keepsUnacked()
                 ? Long.MAX_VALUE
-                : named.topicSubscriptions().holds().unheldCount();
+                : named.topicSubscriptions().floors().removableCount();
     }
 }

@@ -154,7 +154,7 @@ public final class TopicQueue implements Queue {
             subscriptions.scheduleDispatch(subscription);
         }
         if (definition.keepsUnacked() != before.keepsUnacked()) {
-            subscriptions.all().forEach(subscriptions.holds()::update);
+            subscriptions.all().forEach(subscriptions.floors()::update);
         }
         // Follows the new type, so that a stream keeps its messages. Precedes new subscriptions, since a backlog would
         // have to be copied if one of them shared its list.

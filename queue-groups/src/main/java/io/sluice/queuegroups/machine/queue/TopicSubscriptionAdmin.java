@@ -108,7 +108,7 @@ final class TopicSubscriptionAdmin implements NamedSubscriptions {
     public @Nullable String endWithConsumer(long id) {
         TopicSubscription found = Objects.requireNonNull(subscriptions.find(id));
         String obstacle = found.abandon();
-        subscriptions.holds().update(found);
+        subscriptions.floors().update(found);
         return obstacle;
     }
 

@@ -254,7 +254,7 @@ final class DispatchRound {
 
     /**
      * Returns the source's first run, with the key and lane that it has in this queue. Returns null if there is none,
-     * if it awaits a selector scan or its key, if it has expired but {@linkplain QueueTotals#holdsExpired must stay},
+     * if it awaits a selector scan or its key, if it has expired but {@linkplain QueueTotals#keepsExpired must stay},
      * or if this round skips the source.
      *
      * <p>Takes no message, but changes replicated state: a list cursor skips messages that are not meant for it, and
@@ -263,7 +263,7 @@ final class DispatchRound {
     private @Nullable Run peekFresh() {
         Run next = skipsSource ? null : source.loadNext();
         Run run = next == null ? null : selectorFilter.advanceToScannedPrefix(next);
-        return run == null || totals.holdsExpired() && totals.expired(run, context.nowMs())
+        return run == null || totals.keepsExpired() && totals.expired(run, context.nowMs())
                 ? null
                 : totals.order().apply(run, context.shard());
     }

@@ -327,7 +327,7 @@ public final class Dispatcher {
                         || selectorFilter.isStalled()
                         || runLimit.isReached()
                         || withholdsSource()
-                        || parts.totals().holdsExpired()
+                        || parts.totals().keepsExpired()
                         || runLimit.nextDueMs() != Run.NEVER);
         int readyCount = 0;
         boolean stopped = pending || !upToDate || isPaused();

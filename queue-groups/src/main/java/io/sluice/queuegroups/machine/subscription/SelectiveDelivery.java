@@ -93,7 +93,7 @@ final class SelectiveDelivery {
         return stepsLeft > 0
                 && (pullHolder == null ? group.skipToFirstWithCredit() != null : pullHolder.hasCredit())
                 && (matchCursor == group.waitingCursor
-                        || !runLimit.isReached() && !parts.totals().holdsExpired())
+                        || !runLimit.isReached() && !parts.totals().keepsExpired())
                 && (!oneAtATime.getAsBoolean()
                         || matchCursor == group.waitingCursor
                                 && parts.checkedOut().unacked() == 0);

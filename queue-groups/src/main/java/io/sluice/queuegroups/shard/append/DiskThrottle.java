@@ -80,7 +80,7 @@ public final class DiskThrottle {
     }
 
     /**
-     * Begins an entry. It holds the heavy tenants if the window is full, and releases them otherwise.
+     * Begins an entry. It pauses the heavy tenants if the window is full, and resumes them otherwise.
      *
      * @return the bytes of heavy tenants from which the entry must be closed; more than 0
      */
@@ -88,7 +88,7 @@ public final class DiskThrottle {
         double level = level();
         queue.limitCredit(level < MIN_LEVEL ? 0 : Integer.highestOneBit(windowBytes(level) / 2));
         long roomBytes = roomBytes(level);
-        heavy.hold(roomBytes < MIN_ROOM_BYTES);
+        heavy.setPaused(roomBytes < MIN_ROOM_BYTES);
         return (int) Math.max(MIN_ROOM_BYTES, roomBytes);
     }
 

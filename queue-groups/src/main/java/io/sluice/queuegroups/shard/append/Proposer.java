@@ -60,7 +60,7 @@ public final class Proposer {
     private EntrySealer sealer = EntrySealer.off();
     private EntryCompressor compressor = EntryCompressor.off();
     private Outages outages = new Outages(() -> 0, () -> 1, () -> true);
-    private BooleanSupplier isHeld = () -> false;
+    private BooleanSupplier isSuspended = () -> false;
     private int inFlightCount;
     private long inFlightBytes;
     /** Whether no further entry may be in flight, since {@link #changedNs}. */
@@ -71,7 +71,7 @@ public final class Proposer {
     private boolean patient;
 
     private boolean awaitsEndOfPause;
-    private boolean awaitsEndOfHold;
+    private boolean awaitsResumption;
     private boolean lastWasHeavy;
 
     /**
@@ -152,9 +152,9 @@ public final class Proposer {
         throttle.watch(replicas);
     }
 
-    /** No entry is appended while the condition holds. Commands wait meanwhile, up to the limits of their queue. */
-    public void holdWhile(BooleanSupplier condition) {
-        isHeld = condition;
+    /** Appends no entry while the condition is true. Commands wait meanwhile, up to the limits of their queue. */
+    public void suspendWhile(BooleanSupplier condition) {
+        isSuspended = condition;
     }
 
     /** Appends entries to the log while commands wait and more entries may be in flight. */
@@ -172,8 +172,8 @@ public final class Proposer {
 
     private void appendAll() {
         while (hasRoom() && !queue.isEmpty()) {
-            if (isHeld.getAsBoolean()) {
-                awaitEndOfHold();
+            if (isSuspended.getAsBoolean()) {
+                awaitResumption();
                 return;
             }
             Gathered gathered = gather();
@@ -195,11 +195,11 @@ public final class Proposer {
         }
     }
 
-    private void awaitEndOfHold() {
-        if (!awaitsEndOfHold) {
-            awaitsEndOfHold = true;
+    private void awaitResumption() {
+        if (!awaitsResumption) {
+            awaitsResumption = true;
             context.owner().setTimer(1, over -> {
-                awaitsEndOfHold = false;
+                awaitsResumption = false;
                 pump();
             });
         }
@@ -299,14 +299,14 @@ public final class Proposer {
     private void worked(long durationNs, DiskTime.Write write, Gathered gathered) {
         contention.stepTook(durationNs);
         long waitedNs = write.waitedNs() - gathered.lightBytes * DiskTime.OWN_WRITE_NS_PER_BYTE;
-        if (waitedNs > 0 && heldUpLight(gathered.commands)) {
+        if (waitedNs > 0 && delayedLight(gathered.commands)) {
             contention.waitedForDisk(waitedNs);
         }
         double diskPauseNs = throttle.level() * write.tookNs() * gathered.heavyPart;
         heavy.recordWork((long) (durationNs * gathered.heavyPart), (long) diskPauseNs);
     }
 
-    private boolean heldUpLight(List<Pending> commands) {
+    private boolean delayedLight(List<Pending> commands) {
         return commands.stream()
                         .anyMatch(each -> contention.isLight(each.command().tenantId()))
                 || queue.hasLight();

@@ -35,12 +35,12 @@ public final class LoopDispatcher {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final EventOutbox outbox;
     private final Bodies bodies;
-    private final TurnClock clock;
+    private final SliceClock clock;
     private int windowsAtNextSweep = FEW_WINDOWS;
 
     private record WindowKey(long origin, long tenantId) {}
 
-    public LoopDispatcher(EventOutbox outbox, Bodies bodies, TurnClock clock) {
+    public LoopDispatcher(EventOutbox outbox, Bodies bodies, SliceClock clock) {
         this.outbox = outbox;
         this.bodies = bodies;
         this.clock = clock;

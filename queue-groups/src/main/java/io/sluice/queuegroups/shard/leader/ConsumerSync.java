@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.shard.leader;
 
-import io.sluice.queuegroups.shard.stats.ShardStats.Held;
+import io.sluice.queuegroups.shard.stats.ShardStats.TrackedConsumer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,23 +23,23 @@ final class ConsumerSync {
     private record Key(long origin, long sender) {}
 
     private static final class Seen {
-        private final Held held;
+        private final TrackedConsumer tracked;
         private int rounds = -1;
 
-        Seen(Held held) {
-            this.held = held;
+        Seen(TrackedConsumer tracked) {
+            this.tracked = tracked;
         }
     }
 
     /** @param changed the consumers of some queues that have something checked out now, by queue */
-    void look(Map<Long, List<Held>> changed) {
+    void look(Map<Long, List<TrackedConsumer>> changed) {
         changed.forEach((queueId, all) -> {
             Map<Key, Seen> seen = byQueue.getOrDefault(queueId, Map.of());
             Map<Key, Seen> next = new LinkedHashMap<>();
-            for (Held held : all) {
-                Key key = new Key(held.origin(), held.state().sender());
+            for (TrackedConsumer tracked : all) {
+                Key key = new Key(tracked.origin(), tracked.state().sender());
                 Seen before = seen.get(key);
-                next.put(key, before != null && before.held.equals(held) ? before : new Seen(held));
+                next.put(key, before != null && before.tracked.equals(tracked) ? before : new Seen(tracked));
             }
             if (next.isEmpty()) {
                 byQueue.remove(queueId);
@@ -50,20 +50,20 @@ final class ConsumerSync {
     }
 
     /** All that have something checked out. */
-    List<Held> all() {
-        List<Held> all = new ArrayList<>();
-        byQueue.values().forEach(seen -> seen.values().forEach(each -> all.add(each.held)));
+    List<TrackedConsumer> all() {
+        List<TrackedConsumer> all = new ArrayList<>();
+        byQueue.values().forEach(seen -> seen.values().forEach(each -> all.add(each.tracked)));
         return all;
     }
 
     /** Advances by one round, and returns the consumers to report. */
-    List<Held> round() {
-        List<Held> due = new ArrayList<>();
+    List<TrackedConsumer> round() {
+        List<TrackedConsumer> due = new ArrayList<>();
         for (Map<Key, Seen> seen : byQueue.values()) {
             for (Seen each : seen.values()) {
                 each.rounds++;
                 if (Integer.bitCount(each.rounds) == 1 || (each.rounds > 0 && each.rounds % MAX_ROUNDS_APART == 0)) {
-                    due.add(each.held);
+                    due.add(each.tracked);
                 }
             }
         }

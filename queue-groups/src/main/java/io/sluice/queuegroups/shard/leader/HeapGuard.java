@@ -42,7 +42,7 @@ final class HeapGuard {
     private final IdentityHashMap<Pending, Advance> underWay = new IdentityHashMap<>();
     private List<Advance> uncounted = new ArrayList<>();
     private boolean countIsDue;
-    private boolean holdsBodies;
+    private boolean chargesBodies;
 
     private record Advance(long tenantId, HeapUse use, long bytes) {}
 
@@ -63,8 +63,8 @@ final class HeapGuard {
     }
 
     /** The shard is a memory shard. */
-    void holdBodies() {
-        holdsBodies = true;
+    void chargeBodies() {
+        chargesBodies = true;
     }
 
     /** Why the publish must be refused, or null. */
@@ -75,7 +75,7 @@ final class HeapGuard {
         // good.
         long likelyBytes = advanceBytes(publish, publishUse()) / 4;
         String refusal = account.refusal(tenantId, publishUse(), likelyBytes);
-        if (refusal == null && holdsBodies) {
+        if (refusal == null && chargesBodies) {
             refusal = account.refusal(tenantId, HeapUse.BACKLOG, 0);
         }
         return refusal != null ? refusal : account.refusal(tenantId, HeapUse.UNACKED, 0);
@@ -141,7 +141,7 @@ final class HeapGuard {
     }
 
     private HeapUse publishUse() {
-        return holdsBodies ? HeapUse.MEMORY_GROUPS : HeapUse.BACKLOG;
+        return chargesBodies ? HeapUse.MEMORY_GROUPS : HeapUse.BACKLOG;
     }
 
     private boolean isAmple(long tenantId, HeapUse use) {
@@ -161,7 +161,7 @@ final class HeapGuard {
     }
 
     private long publishBytes(ShardCommand publish) {
-        long bytes = holdsBodies ? publish.sizeBytes() : 0;
+        long bytes = chargesBodies ? publish.sizeBytes() : 0;
         for (PublishCommand.Section section :
                 PublishCommand.read(new PayloadReader(publish)).sections()) {
             if ((section.flags() & (MessageFormat.HAS_DELAY | MessageFormat.HAS_DEFERRAL)) != 0) {

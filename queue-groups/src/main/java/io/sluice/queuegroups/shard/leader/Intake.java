@@ -88,7 +88,7 @@ public final class Intake {
 
     void limit(Room memory) {
         room = memory;
-        heap.holdBodies();
+        heap.chargeBodies();
     }
 
     boolean isShortOfDisk() {

@@ -13,7 +13,7 @@ import io.sluice.queuegroups.shard.leader.GatewayWatch.Lost;
 import io.sluice.queuegroups.shard.leader.Reconciliation.Leader;
 import io.sluice.queuegroups.shard.replica.ShardStateMachine;
 import io.sluice.queuegroups.shard.stats.ShardStats;
-import io.sluice.queuegroups.shard.stats.ShardStats.Held;
+import io.sluice.queuegroups.shard.stats.ShardStats.TrackedConsumer;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class Recovery {
     /** What it knows of the machine, looked up on another thread and told on the shard's context. */
     record Reads(WorkerExecutor worker, ShardStateMachine machine, ShardStats stats) {
         /** Updates the state hash and the statistics in short steps. Returns the consumers of the changed queues. */
-        Future<Map<Long, List<Held>>> refresh() {
+        Future<Map<Long, List<TrackedConsumer>>> refresh() {
             return worker.executeBlocking(
                     () -> {
                         machine.finishHash();
@@ -222,8 +222,8 @@ public final class Recovery {
         LOG.error("looking at a shard's state failed, will try again", bug);
     }
 
-    private void tell(List<Held> held) {
-        for (Held each : held) {
+    private void tell(List<TrackedConsumer> tracked) {
+        for (TrackedConsumer each : tracked) {
             outbox.add(each.origin(), each.state());
         }
         outbox.flush();

@@ -157,8 +157,8 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
     }
 
     /** Appends no entry while the condition holds. */
-    public void holdEntriesWhile(BooleanSupplier condition) {
-        proposer.holdWhile(condition);
+    public void suspendEntriesWhile(BooleanSupplier condition) {
+        proposer.suspendWhile(condition);
     }
 
     /** Has entries begin with the outage that went before them. */
@@ -461,6 +461,6 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
 
     /** Whether an export has stopped the outboxes of the tenant. */
     public boolean pausesOutboxes(long tenantId) {
-        return machine.exportHolds().pauses(tenantId);
+        return machine.exportPins().pauses(tenantId);
     }
 }

@@ -90,7 +90,7 @@ public final class ShardExports {
             }
             OpenExport added = new OpenExport(machine.term(), reserved);
             exports.put(id, added);
-            machine.exportHolds().pause(id, ask.tenantId());
+            machine.exportPins().pause(id, ask.tenantId());
             closeAfter(id, added, LONGEST_PAUSE_MS);
         }
         OpenExport export = exports.get(id);
@@ -107,7 +107,7 @@ public final class ShardExports {
             case PAUSE -> done;
             case CAPTURE -> captured(ask, export).map(CapturedGroups::summary);
             case RESUME -> {
-                machine.exportHolds().resume(ask.exportId());
+                machine.exportPins().resume(ask.exportId());
                 closeAfter(ask.exportId(), export, LONGEST_IDLE_MS);
                 yield done;
             }
@@ -138,7 +138,7 @@ public final class ShardExports {
         List<Long> groupIds = ask.groups().stream().map(ExportAsk.GroupRef::id).toList();
         List<GroupCapture> captures = machine.read(now -> {
             requireExportable(now, ask.tenantId(), groupIds);
-            machine.exportHolds().pin(ask.exportId(), now.ledgers().copyOfPins()::liveBytes);
+            machine.exportPins().pin(ask.exportId(), now.ledgers().copyOfPins()::liveBytes);
             return groupIds.stream().map(now.moves()::capture).toList();
         });
         captures.forEach(capture -> machine.inSteps(capture::step));
@@ -172,10 +172,10 @@ public final class ShardExports {
         OpenExport export = exports.remove(id);
         if (export != null) {
             context.owner().cancelTimer(export.timer);
-            machine.exportHolds().resume(id);
+            machine.exportPins().resume(id);
             Future<?> captured = export.captured == null ? Future.succeededFuture() : export.captured;
             captured.onComplete(ended -> {
-                machine.exportHolds().release(id);
+                machine.exportPins().release(id);
                 export.reserved.close();
             });
         }

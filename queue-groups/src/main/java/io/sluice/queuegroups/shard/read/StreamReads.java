@@ -35,7 +35,7 @@ public final class StreamReads {
 
     private final ReadHost host;
     private final StoredMessageReader messages;
-    private final LookupTurns turns;
+    private final LookupScheduler turns;
     private final LeadProof proof;
     private final RecentReaders recent;
     private final LongConsumer watcher;
@@ -45,7 +45,7 @@ public final class StreamReads {
     public StreamReads(ReadHost host, StoredMessageReader messages) {
         this.host = host;
         this.messages = messages;
-        this.turns = new LookupTurns(host);
+        this.turns = new LookupScheduler(host);
         this.proof = new LeadProof(host);
         this.recent = new RecentReaders(host);
         this.watcher = queueId -> host.execute(() -> changed(queueId));

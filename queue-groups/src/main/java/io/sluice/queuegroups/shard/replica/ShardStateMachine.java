@@ -60,7 +60,7 @@ public final class ShardStateMachine implements LogStateMachine {
     private final LogClock clock;
     private final LongSupplier steadyNs;
     private final ApplyTimer timer;
-    private final ExportHolds exportHolds = new ExportHolds();
+    private final ExportPins exportPins = new ExportPins();
     /** Held by users of the machine. Fair, since readers could otherwise wait while entries follow each other. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
@@ -355,7 +355,7 @@ public final class ShardStateMachine implements LogStateMachine {
 
     @Override
     public LivePins livePins() {
-        LivePins pins = exportHolds.beside(machine.ledgers()::liveBytes);
+        LivePins pins = exportPins.beside(machine.ledgers()::liveBytes);
         return new LivePins() {
             @Override
             public long liveBytes(long firstIndex, long lastIndex) {
@@ -380,8 +380,8 @@ public final class ShardStateMachine implements LogStateMachine {
     }
 
     /** Any thread. */
-    public ExportHolds exportHolds() {
-        return exportHolds;
+    public ExportPins exportPins() {
+        return exportPins;
     }
 
     /**
@@ -492,7 +492,7 @@ public final class ShardStateMachine implements LogStateMachine {
 
     /** See {@code MoveQueries.noRelocationFromIndex}. Any thread. */
     public long fixedFrom() {
-        return exportHolds.pinsAny() ? 0 : fixedFrom;
+        return exportPins.pinsAny() ? 0 : fixedFrom;
     }
 
     /** See {@link ShardMachine#fanOuts}. Any thread. */

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.shard.stats;
 
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.queuegroups.machine.BacklogQueries;
@@ -19,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the stuck queues and subscriptions of one shard. It visits only queues that hold messages or have recent
+ * Finds the stuck queues and subscriptions of one shard. It visits only queues that have messages or have recent
  * incidents, in short steps. Times are those of the cluster's clock.
  *
  * <p><em>Confined to:</em> the reader of the machine.
@@ -38,7 +38,7 @@ final class BacklogWalk {
     private static final int MAX_EPISODES_OF_A_QUEUE = 100;
     private static final int MAX_HUNG_EVENTS_OF_A_TENANT = 5;
     private static final int MAX_PARKED_EVENTS_OF_A_TENANT = 5;
-    private static final int MAX_HELD_EVENTS_OF_A_TENANT = 5;
+    private static final int MAX_EXCESS_EVENTS_OF_A_TENANT = 5;
     private static final long OLD_MS = 60_000;
     private static final long PROGRESS_MS = 60_000;
     private static final long EPISODE_MS = 5 * 60_000;
@@ -46,7 +46,7 @@ final class BacklogWalk {
     private final int shard;
     private final NodeStats node;
     /** The group of each queue that a walk visits. */
-    private final Long2LongRBTreeMap holding = new Long2LongRBTreeMap();
+    private final Long2LongRBTreeMap toVisit = new Long2LongRBTreeMap();
     /** By queue, then by subscription. */
     private final Map<Long, Map<String, Episode>> episodes = new HashMap<>();
 
@@ -73,11 +73,11 @@ final class BacklogWalk {
     }
 
     /** A queue changed. */
-    void note(long groupId, long queueId, boolean holdsMessages) {
-        if (holdsMessages || episodes.containsKey(queueId) || losses.containsKey(queueId)) {
-            holding.put(queueId, groupId);
+    void note(long groupId, long queueId, boolean hasMessages) {
+        if (hasMessages || episodes.containsKey(queueId) || losses.containsKey(queueId)) {
+            toVisit.put(queueId, groupId);
         } else {
-            holding.remove(queueId);
+            toVisit.remove(queueId);
         }
     }
 
@@ -113,7 +113,7 @@ final class BacklogWalk {
     /** The machine was replaced. */
     void forget() {
         following();
-        holding.clear();
+        toVisit.clear();
     }
 
     /** @return what the walk found, after its last step; else null */
@@ -126,7 +126,7 @@ final class BacklogWalk {
     }
 
     private Long2LongMap.@Nullable Entry firstFrom(long queueId) {
-        var rest = holding.tailMap(queueId).long2LongEntrySet().iterator();
+        var rest = toVisit.tailMap(queueId).long2LongEntrySet().iterator();
         return rest.hasNext() ? rest.next() : null;
     }
 
@@ -161,14 +161,14 @@ final class BacklogWalk {
         private final LongSet unattendedIds = new LongOpenHashSet();
         private final Map<Long, Long> hungCounts = new HashMap<>();
         private final Map<Long, Long> parkedCounts = new HashMap<>();
-        private final Map<Long, Long> heldCounts = new HashMap<>();
+        private final Map<Long, Long> excessCounts = new HashMap<>();
         private final Allowance marked = new Allowance();
         private Long2LongMap.@Nullable Entry at = firstFrom(Long.MIN_VALUE);
         private @Nullable Visit visit;
         /** The last subscription of the visited queue that was judged. */
         private String after = "";
-        /** What the subscriptions of the present page hold beyond the retention of their stream, by name. */
-        private Map<String, HeldRetention> held = Map.of();
+        /** What the subscriptions of the present page keep beyond the retention of their stream, by name. */
+        private Map<String, ExcessRetention> excess = Map.of();
         /** Of the visited queue, the dead letters that its subscriptions account for. */
         private long explained;
         /** The consumers that were compared since the step's budget was last charged. */
@@ -184,7 +184,7 @@ final class BacklogWalk {
                 visit = visit == null ? begin(machine, queueId, groupId, nowMs) : visit;
                 if (group != null && visit != null) {
                     List<ConsumerBacklog> page = group.ofSubscriptions(queueId, after, left);
-                    held = group.heldRetention(queueId, after, left, nowMs);
+                    excess = group.excessRetention(queueId, after, left, nowMs);
                     for (ConsumerBacklog each : page) {
                         judgeSubscription(visit, each, machine.timeMs(), nowMs);
                     }
@@ -216,7 +216,7 @@ final class BacklogWalk {
             losses.computeIfPresent(
                     queueId, (any, recent) -> stats == null || nowMs - recent.lastMs > EPISODE_MS ? null : recent);
             if (stats == null) {
-                holding.remove(queueId);
+                toVisit.remove(queueId);
                 return null;
             }
             long tenantId = machine.groups().tenantOf(groupId);
@@ -280,8 +280,8 @@ final class BacklogWalk {
             boolean waits = backlog.ready() > 0 || queue.stats.delayed() > 0;
             long hungMs = backlog.paused() ? 0 : hung.hungMs(tenantId, key, backlog, waits, nowMs);
             boolean paused = backlog.paused() && backlog.ready() > 0;
-            HeldRetention holds = held.getOrDefault(backlog.name(), HeldRetention.NONE);
-            Signs signs = new Signs(unattended || old || hungMs > 0, unattended, hungMs, paused, recent, holds);
+            ExcessRetention ownExcess = excess.getOrDefault(backlog.name(), ExcessRetention.NONE);
+            Signs signs = new Signs(unattended || old || hungMs > 0, unattended, hungMs, paused, recent, ownExcess);
             DeferredBacklog deferred = subscription == null ? queue.deferred : DeferredBacklog.NONE;
             if (!signs.equals(Signs.NONE) || deferred.isLate() || (subscription == null && queue.stats.failing() > 0)) {
                 list(new StuckItem(key, tenantId, queue.place, queue.stats, subscription, signs, deferred));
@@ -307,9 +307,9 @@ final class BacklogWalk {
                     && parkedCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_PARKED_EVENTS_OF_A_TENANT) {
                 node.stuck().reportParked(item);
             }
-            if (item.signs().held().messages() > 0
-                    && heldCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_HELD_EVENTS_OF_A_TENANT) {
-                node.stuck().reportHeld(item);
+            if (item.signs().excess().messages() > 0
+                    && excessCounts.merge(item.tenantId(), 1L, Long::sum) <= MAX_EXCESS_EVENTS_OF_A_TENANT) {
+                node.stuck().reportExcess(item);
             }
         }
 

@@ -208,7 +208,7 @@ public final class DroppedMessages {
     }
 
     /** Clients of AMQP and MQTT cannot be told why they get less than their prefetch. */
-    void lookForHoldUp(ShardMachine machine, long tenantId, long groupId, long queueId) {
+    void lookForBlockage(ShardMachine machine, long tenantId, long groupId, long queueId) {
         if (machine.queues().isBlockedByRunLimit(groupId, queueId)) {
             String queue = Partitions.plain(address(machine, groupId, queueId));
             String text = "Consumers of " + queue

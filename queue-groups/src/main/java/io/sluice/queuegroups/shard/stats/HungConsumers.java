@@ -41,15 +41,16 @@ final class HungConsumers {
     private static final int MIN_MARKS_OF_A_TENANT = 10;
 
     private final IntSupplier maxMarks;
-    private final Map<Key, Map<Holder, Mark>> marks = new HashMap<>();
+    private final Map<Key, Map<ConsumerKey, Mark>> marks = new HashMap<>();
     private final Map<Long, Integer> markCounts = new HashMap<>();
     private int markCount;
     private long walkNumber;
 
     /** @param client null for pull receives */
-    private record Holder(long subscriptionId, @Nullable ClientKey client) {
-        static Holder of(OldestUnacked oldest) {
-            return new Holder(oldest.subscriptionId(), oldest.pulled() ? null : oldest.client());
+    private record ConsumerKey(
+            long subscriptionId, @Nullable ClientKey client) {
+        static ConsumerKey of(OldestUnacked oldest) {
+            return new ConsumerKey(oldest.subscriptionId(), oldest.pulled() ? null : oldest.client());
         }
     }
 
@@ -122,15 +123,15 @@ final class HungConsumers {
         if (backlog.oldestUnacked().isEmpty() && !marks.containsKey(key)) {
             return 0;
         }
-        Map<Holder, Mark> ofBacklog = marks.computeIfAbsent(key, any -> new HashMap<>(2));
+        Map<ConsumerKey, Mark> ofBacklog = marks.computeIfAbsent(key, any -> new HashMap<>(2));
         List<OldestUnacked> unmarked = new ArrayList<>();
         for (OldestUnacked oldest : backlog.oldestUnacked()) {
-            Holder holder = Holder.of(oldest);
-            Mark mark = ofBacklog.get(holder);
+            ConsumerKey consumerKey = ConsumerKey.of(oldest);
+            Mark mark = ofBacklog.get(consumerKey);
             if (mark == null) {
                 unmarked.add(oldest);
             } else if (mark.hasProgressed(oldest)) {
-                ofBacklog.remove(holder);
+                ofBacklog.remove(consumerKey);
                 uncount(mark);
             } else {
                 mark.see(oldest, backlog, walkNumber, nowMs);
@@ -149,7 +150,7 @@ final class HungConsumers {
     /** Gives each consumer an inherited mark, or else a new one if the tenant has capacity. */
     private void addMarks(
             long tenantId,
-            Map<Holder, Mark> ofBacklog,
+            Map<ConsumerKey, Mark> ofBacklog,
             List<OldestUnacked> unmarked,
             ConsumerBacklog backlog,
             long nowMs) {
@@ -163,7 +164,7 @@ final class HungConsumers {
             Mark mark = inheritable.peek();
             if (mark != null && mayInherit(oldest, mark)) {
                 inheritable.remove();
-                ofBacklog.remove(Holder.of(mark.oldest));
+                ofBacklog.remove(ConsumerKey.of(mark.oldest));
                 // The time of the present message continues, so a redeployment does not end an ack timeout.
                 mark.oldest = oldest;
                 mark.inheritedMs = mark.hungMs;
@@ -174,7 +175,7 @@ final class HungConsumers {
             } else {
                 continue;
             }
-            ofBacklog.put(Holder.of(oldest), mark);
+            ofBacklog.put(ConsumerKey.of(oldest), mark);
             mark.see(oldest, backlog, walkNumber, nowMs);
         }
     }
@@ -200,7 +201,7 @@ final class HungConsumers {
     void endWalk(long nowMs) {
         Set<Long> full =
                 markCounts.keySet().stream().filter(id -> !hasCapacity(id)).collect(Collectors.toSet());
-        for (Map<Holder, Mark> ofBacklog : marks.values()) {
+        for (Map<ConsumerKey, Mark> ofBacklog : marks.values()) {
             for (var each = ofBacklog.values().iterator(); each.hasNext(); ) {
                 Mark mark = each.next();
                 if (mark.walkNumber != walkNumber

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Confined to:</em> the reader of the machine, except for the methods that say otherwise.
  */
 public final class ShardStats implements ChangeVisitor {
-    /** A consumer as the machine has it. */
-    public record Held(long origin, ShardEvent.ConsumerState state) {}
+    /** A consumer's state in the machine, and the origin that serves the consumer. */
+    public record TrackedConsumer(long origin, ShardEvent.ConsumerState state) {}
 
     /** Queues and groups of one look: entries wait for about a millisecond. */
     private static final int MAX_AT_ONCE = 500;
@@ -75,7 +75,7 @@ public final class ShardStats implements ChangeVisitor {
     /** What they dropped before their deletion must not be counted again when they return. */
     private final Set<Long> keptQueues = new HashSet<>();
 
-    private Map<Long, List<Held>> consumers = new LinkedHashMap<>();
+    private Map<Long, List<TrackedConsumer>> consumers = new LinkedHashMap<>();
     private @Nullable ShardMachine machine;
     private boolean looking;
     /** Whether the first look at this machine is still charging its stored state. */
@@ -220,8 +220,8 @@ public final class ShardStats implements ChangeVisitor {
     }
 
     /** The consumers that have messages checked out, of each queue that changed since the last call. */
-    public Map<Long, List<Held>> takeConsumers() {
-        Map<Long, List<Held>> taken = consumers;
+    public Map<Long, List<TrackedConsumer>> takeConsumers() {
+        Map<Long, List<TrackedConsumer>> taken = consumers;
         consumers = new LinkedHashMap<>();
         return taken;
     }
@@ -258,7 +258,7 @@ public final class ShardStats implements ChangeVisitor {
                 stats != null
                         && stats.ready() + stats.delayed() + stats.unacked() + stats.failing() + pendingCount > 0);
         if (leads && stats != null && stats.ready() > 0) {
-            dropped.lookForHoldUp(machine(), tenantId, groupId, queueId);
+            dropped.lookForBlockage(machine(), tenantId, groupId, queueId);
         }
 
         if (leads) {
@@ -286,9 +286,11 @@ public final class ShardStats implements ChangeVisitor {
             topics.put(
                     queueId, new SubscriptionLags.Topic(place(tenantId, groupId, queueId), named, System.nanoTime()));
         }
-        List<Held> held = new ArrayList<>();
-        machine().consumers().forEachConsumer(groupId, queueId, (state, origin) -> held.add(new Held(origin, state)));
-        consumers.put(queueId, held);
+        List<TrackedConsumer> tracked = new ArrayList<>();
+        machine()
+                .consumers()
+                .forEachConsumer(groupId, queueId, (state, origin) -> tracked.add(new TrackedConsumer(origin, state)));
+        consumers.put(queueId, tracked);
     }
 
     /** Every replica takes what subscriptions have noted, so that a new leader finds nothing old. */

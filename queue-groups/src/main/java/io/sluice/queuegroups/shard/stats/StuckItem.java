@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.shard.stats;
 
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.QueueStats;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +32,14 @@ record StuckItem(
      * @param unattended whether messages wait, and no client consumes or receives them
      * @param hungMs the longest time that a hung consumer has been without progress; 0 if no consumer is hung
      * @param paused whether messages wait while it is paused
-     * @param held what a subscription holds beyond the retention of its stream
+     * @param excess what a subscription keeps beyond the retention of its stream
      */
-    record Signs(boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent, HeldRetention held) {
+    record Signs(
+            boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent, ExcessRetention excess) {
         static final Signs NONE = new Signs(false, false, 0, false, Incidents.NONE);
 
         Signs(boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent) {
-            this(stuck, unattended, hungMs, paused, recent, HeldRetention.NONE);
+            this(stuck, unattended, hungMs, paused, recent, ExcessRetention.NONE);
         }
     }
 
@@ -68,7 +69,7 @@ record StuckItem(
     /** Whether the item is urgent because of its consumers. A pause or a limit may be what its owner intends. */
     boolean isNeglected() {
         return signs.unattended
-                || signs.held.messages() > 0
+                || signs.excess.messages() > 0
                 || signs.recent.deadLetters > 0
                 || (signs.stuck && Math.max(oldestAgeMs(), signs.hungMs) >= URGENT_AGE_MS);
     }

@@ -100,7 +100,7 @@ public final class StuckItems {
         events.happened(Event.Kind.PREPARED_PARKED, tenants.name(item.tenantId()), queue, text, 1);
     }
 
-    void reportHeld(StuckItem item) {
+    void reportExcess(StuckItem item) {
         String queue = Partitions.plain(item.place().address());
         String subscription = item.key().subscription();
         String text = "Subscription " + subscription + " of " + queue + " has not acked messages that are beyond the"

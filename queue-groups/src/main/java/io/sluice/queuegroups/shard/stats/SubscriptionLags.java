@@ -79,8 +79,8 @@ final class SubscriptionLags {
                             (double) signs.recent().deadLetters(),
                             signs.hungMs() / 1e3,
                             signs.paused() ? 1.0 : 0.0,
-                            (double) signs.held().messages(),
-                            (double) signs.held().bytes()));
+                            (double) signs.excess().messages(),
+                            (double) signs.excess().bytes()));
         }
     }
 

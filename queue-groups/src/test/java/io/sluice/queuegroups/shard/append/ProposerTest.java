@@ -459,7 +459,7 @@ class ProposerTest {
 
     @Test
     void heldCommandsAreAppendedWhenTheHoldEnds() {
-        proposer.holdWhile(() -> nowMs < 2);
+        proposer.suspendWhile(() -> nowMs < 2);
         add(VICTIM, 300);
         proposer.pump();
         nowMs++;

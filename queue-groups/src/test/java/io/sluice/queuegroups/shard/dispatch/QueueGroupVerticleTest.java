@@ -68,7 +68,7 @@ class QueueGroupVerticleTest {
     private final BlockingQueue<Message<?>> receipts = new LinkedBlockingQueue<>();
     private final AtomicLong otherWorkNs = new AtomicLong();
     /** Each delivery takes a microsecond. */
-    private final TurnClock clock = new TurnClock(() -> disk.lookups.get() * 1_000L + otherWorkNs.get());
+    private final SliceClock clock = new SliceClock(() -> disk.lookups.get() * 1_000L + otherWorkNs.get());
 
     private final LoopDispatchers dispatchers = dispatchers();
     private QueueGroupVerticle group;

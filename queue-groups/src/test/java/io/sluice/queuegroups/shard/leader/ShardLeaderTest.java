@@ -95,12 +95,12 @@ class ShardLeaderTest {
         ShardCommand commit = new TransactCommand(TransactionStep.end("a", new TransactionStep.Writer(1, 0), 1, true))
                 .from(LeaderHarness.TENANT, LeaderHarness.GROUP, LeaderHarness.ORIGIN.pack(), 2);
 
-        shard.machine.exportHolds().pause(1, LeaderHarness.TENANT);
+        shard.machine.exportPins().pause(1, LeaderHarness.TENANT);
         shard.send(commit);
         assertThat(shard.failure().code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(shard.logged()).noneMatch(types -> types.contains("TRANSACT"));
 
-        shard.machine.exportHolds().resume(1);
+        shard.machine.exportPins().resume(1);
         shard.send(commit);
         assertThat(shard.next(ShardEvent.Transacted.class).sender()).isEqualTo(2);
     }

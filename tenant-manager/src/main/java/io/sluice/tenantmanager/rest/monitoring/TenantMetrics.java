@@ -1,7 +1,7 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
 import io.sluice.protocol.GroupForm;
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.state.ControlState;
@@ -193,10 +193,10 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         }
         text.add("queue_oldest_age_seconds", row.getLong("oldestWaitingMs") / 1e3, "queue", queue);
         addDeferred(text, queue, row);
-        if (row.containsKey(HeldRetention.SUBSCRIPTION)) {
-            String[] labels = {"queue", queue, "subscription", row.getString(HeldRetention.SUBSCRIPTION)};
-            text.add("subscription_held_messages", row.getLong(HeldRetention.MESSAGES), labels);
-            text.add("subscription_held_bytes", row.getLong(HeldRetention.BYTES), labels);
+        if (row.containsKey(ExcessRetention.SUBSCRIPTION)) {
+            String[] labels = {"queue", queue, "subscription", row.getString(ExcessRetention.SUBSCRIPTION)};
+            text.add("subscription_held_messages", row.getLong(ExcessRetention.MESSAGES), labels);
+            text.add("subscription_held_bytes", row.getLong(ExcessRetention.BYTES), labels);
         }
     }
 

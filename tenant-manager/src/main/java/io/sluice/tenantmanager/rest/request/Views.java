@@ -6,7 +6,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RedriveState;
 import io.sluice.queuegroups.api.DropReason;
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueReports.Report;
@@ -195,10 +195,10 @@ public final class Views {
                 .put("outPerSecond", rounded(report.out()))
                 .put("stopped", report.stopped());
         details.figures().forEach(queue::put);
-        HeldRetention held = HeldRetention.in(details);
+        ExcessRetention held = ExcessRetention.in(details);
         if (held.messages() > 0) {
-            queue.fieldNames().removeIf(HeldRetention::namesSubscription);
-            queue.put(HeldRetention.SUBSCRIPTION, held.subscription());
+            queue.fieldNames().removeIf(ExcessRetention::namesSubscription);
+            queue.put(ExcessRetention.SUBSCRIPTION, held.subscription());
         }
         List.of(MADE_BEFORE_FORMAT_4, QueueDetails.STUCK, QueueDetails.UNATTENDED, QueueDetails.ONLY_DELAYS)
                 .forEach(queue::remove);

@@ -11,7 +11,7 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.command.ChangeRoutingCommand;
 import io.sluice.tenantmanager.api.Principal;
 import io.sluice.tenantmanager.api.RoutingAccess;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.sluice.tenantmanager.control.command.ControlCommand.Note;
 import io.sluice.tenantmanager.control.command.ControlResult.Reason;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
@@ -79,7 +79,7 @@ public final class RoutingChanges {
                         : Future.succeededFuture(Optional.of(Refused.invalid("", invalid))),
                 requester -> consequences.ofRouting(group, change, requester).compose(harms::corrected),
                 requester -> {
-                    RoutingDoor.Sender sender = onlyRepeats -> PartitionCalls.withTimeout(
+                    RoutingGuard.Sender sender = onlyRepeats -> PartitionCalls.withTimeout(
                             group,
                             shards.changeRouting(
                                     group.shard(),
@@ -115,8 +115,8 @@ public final class RoutingChanges {
             String tenant,
             String group,
             RoutingChange change,
-            RoutingDoor.Sender sender,
-            Consumer<RoutingDoor.Answer> told) {
+            RoutingGuard.Sender sender,
+            Consumer<RoutingGuard.Answer> told) {
         return new Direct(
                 note(tenant, group, change),
                 key -> RoutingAccess.denied(key, group, change),
@@ -180,7 +180,7 @@ public final class RoutingChanges {
         return problem == null ? RejectingQueueCheck.problem(group, put.policy()) : problem;
     }
 
-    private static DirectResult made(RoutingDoor.Answer answer) {
+    private static DirectResult made(RoutingGuard.Answer answer) {
         ErrorCode refusal = answer.refusal();
         if (refusal == null) {
             return answer.changed() ? DirectResult.CHANGED : DirectResult.UNRECORDED;

@@ -4,7 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.tenantmanager.api.QueueAdmin;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.service.change.ChangeOrder;
 import io.sluice.tenantmanager.service.change.ChangeRequests;
@@ -17,7 +17,7 @@ import io.vertx.core.Promise;
  * Passes clients' changes of exchanges and bindings through {@link ChangeRequests}, which checks and audits them. Safe
  * for any thread.
  */
-public record ClientRouting(ChangeRequests changes) implements RoutingDoor {
+public record ClientRouting(ChangeRequests changes) implements RoutingGuard {
     @Override
     public Future<Answer> change(QueueAdmin.Caller caller, String group, RoutingChange change, Sender send) {
         Promise<Answer> ofShard = Promise.promise();

@@ -157,7 +157,7 @@ final class ListCapacity {
     /**
      * Returns whether the list exceeds a limit, and its oldest message must be dropped now. For an ordinary list of a
      * topic, that is so only while it shrinks to the limits of a new definition. It is never so while a
-     * {@linkplain RetentionHolds hold} keeps that message.
+     * {@linkplain RetentionFloors floor} keeps that message.
      */
     static boolean hasOverflow(TopicMessageList list) {
         if (list.session != null) {
@@ -169,12 +169,12 @@ final class ListCapacity {
                 && list.firstUnheld() != null;
     }
 
-    /** Drops the oldest messages while {@link #hasOverflow} holds and the budget lasts. Ticks drop the rest. */
+    /** Drops the oldest messages while {@link #hasOverflow} is true and the budget lasts. Ticks drop the rest. */
     static void dropOverflow(TopicMessageList list, WorkBudget budget) {
         while (hasOverflow(list) && budget.take(1)) {
             Run first = Objects.requireNonNull(list.ready.first());
             int count = Math.min(
-                    RetentionHolds.unheldCount(list, first),
+                    RetentionFloors.removableCount(list, first),
                     AvailableMessages.countToFree(first, -remainingMessages(list), -remainingBytes(list)));
             list.totals.countDropped(list.ready.drop(count), DropReason.OVERFLOW);
         }

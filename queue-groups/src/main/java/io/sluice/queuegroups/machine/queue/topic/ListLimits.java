@@ -35,8 +35,10 @@ final class ListLimits {
         SessionMessageList session = list.session;
         if (session == null || definition.isStream() || definition.overflow() != OverflowPolicy.DROP_OLDEST) {
             long over = QueueSurvey.overflowing(definition.options(), load.messages(), load.bytes());
-            long heldFrom = definition.keepsUnacked() ? list.extras.heldFrom() : RetentionHolds.NONE;
-            return heldFrom == RetentionHolds.NONE ? over : Math.min(over, RetentionHolds.countBefore(list, heldFrom));
+            long lowestFloor = definition.keepsUnacked() ? list.extras.lowestFloor() : RetentionFloors.NONE;
+            return lowestFloor == RetentionFloors.NONE
+                    ? over
+                    : Math.min(over, RetentionFloors.countBefore(list, lowestFloor));
         }
         long beyond = QueueSurvey.countOverLimits(
                 scaled(definition.maxMessages(), session, definition),

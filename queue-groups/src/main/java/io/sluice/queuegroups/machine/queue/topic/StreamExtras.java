@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a message list that only a stream needs: the index of record times, the state of compaction, the
- * records of aborted Kafka transactions, and the {@link RetentionHolds}. Every {@link TopicMessageList} has one
+ * records of aborted Kafka transactions, and the {@link RetentionFloors}. Every {@link TopicMessageList} has one
  * instance, which is usually empty in a topic.
  *
  * <p>After a stream has become a topic, the index stays, and ticks remove the aborted records.
@@ -44,10 +44,10 @@ public final class StreamExtras {
     private long transactedFrom;
 
     /**
-     * The position of each hold, by the id of its subscription; null while there is none. The priority queue of due
+     * The position of each floor, by the id of its subscription; null while there is none. The priority queue of due
      * times finds the lowest position just as well.
      */
-    private @Nullable DueTimes holds;
+    private @Nullable DueTimes floors;
 
     StreamExtras(TopicMessageList messageList) {
         this.messageList = messageList;
@@ -72,33 +72,33 @@ public final class StreamExtras {
         }
     }
 
-    /** Sets the hold of a subscription. {@link RetentionHolds#NONE} removes it. */
-    void hold(long subscriptionId, long position) {
-        if (holds == null && position != RetentionHolds.NONE) {
-            holds = new DueTimes();
+    /** Sets the floor of a subscription. {@link RetentionFloors#NONE} removes it. */
+    void setFloor(long subscriptionId, long position) {
+        if (floors == null && position != RetentionFloors.NONE) {
+            floors = new DueTimes();
         }
-        if (holds != null) {
-            holds.set(subscriptionId, position);
-            holds = holds.size() == 0 ? null : holds;
+        if (floors != null) {
+            floors.set(subscriptionId, position);
+            floors = floors.size() == 0 ? null : floors;
         }
     }
 
-    long holdOf(long subscriptionId) {
-        return holds == null ? RetentionHolds.NONE : holds.dueMs(subscriptionId);
+    long floorOf(long subscriptionId) {
+        return floors == null ? RetentionFloors.NONE : floors.dueMs(subscriptionId);
     }
 
-    /** Returns the position from which on retention must remove no message, or {@link RetentionHolds#NONE}. */
-    long heldFrom() {
-        return holds == null ? RetentionHolds.NONE : holds.nextMs();
+    /** Returns the position from which on retention must remove no message, or {@link RetentionFloors#NONE}. */
+    long lowestFloor() {
+        return floors == null ? RetentionFloors.NONE : floors.nextMs();
     }
 
-    /** Returns the id of the oldest subscription that has the lowest hold. The list must have a hold. */
-    long slowestHolderId() {
-        return Objects.requireNonNull(holds).dueBy(heldFrom(), 1).getLong(0);
+    /** Returns the id of the oldest subscription that has the lowest floor. The list must have a floor. */
+    long slowestSubscriptionId() {
+        return Objects.requireNonNull(floors).dueBy(lowestFloor(), 1).getLong(0);
     }
 
-    int holdCount() {
-        return holds == null ? 0 : holds.size();
+    int floorCount() {
+        return floors == null ? 0 : floors.size();
     }
 
     /** See {@link RecordTimes#firstCandidateOffset}. */
@@ -213,7 +213,7 @@ public final class StreamExtras {
 
     long heapBytes() {
         return (times == null ? 0 : times.heapBytes())
-                + (long) RetentionHolds.HEAP_BYTES * holdCount()
+                + (long) RetentionFloors.HEAP_BYTES * floorCount()
                 + (compaction == null ? 0 : Compaction.HEAP_BYTES)
                 + (aborted == null ? 0 : aborted.heapBytes());
     }

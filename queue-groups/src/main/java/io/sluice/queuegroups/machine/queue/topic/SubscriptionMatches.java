@@ -118,9 +118,9 @@ public record SubscriptionMatches(
         if (from.idleSubscriptions.remove(subscription)) {
             to.idleSubscriptions.add(subscription);
         }
-        subscriptions.holds().release(subscription);
+        subscriptions.floors().release(subscription);
         subscription.continueIn(to, position, missed);
-        subscriptions.holds().update(subscription);
+        subscriptions.floors().update(subscription);
         maintenance.trim(from);
         maintenance.noteDue(to);
     }

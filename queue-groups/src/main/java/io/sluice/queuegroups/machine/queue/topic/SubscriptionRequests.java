@@ -60,7 +60,7 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
         TopicSubscription joined = joinOrCreate(spec, keyName, refuse);
         if (seeks && joined != null) {
             joined.seek(start);
-            subscriptions.holds().update(joined);
+            subscriptions.floors().update(joined);
         }
         return joined;
     }
@@ -301,7 +301,7 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
         subscription.markUsed(spec.expireAfterMs());
         new DefaultExpiry(subscriptions, parts).applyTo(subscription);
         subscriptions.scheduleExpiry(subscription);
-        subscriptions.holds().update(subscription);
+        subscriptions.floors().update(subscription);
         return subscription;
     }
 }

@@ -341,7 +341,7 @@ public final class TopicMessageList {
         shrinking &= ListCapacity.hasOverflow(this);
         Run first = firstUnheld();
         while (first != null && expiryMs(first) <= context.nowMs() && budget.take(1)) {
-            totals.countDropped(ready.drop(RetentionHolds.unheldCount(this, first)), DropReason.EXPIRED);
+            totals.countDropped(ready.drop(RetentionFloors.removableCount(this, first)), DropReason.EXPIRED);
             first = firstUnheld();
         }
         while (delayed.nextDueMs() <= context.nowMs() && budget.take(1)) {
@@ -350,11 +350,11 @@ public final class TopicMessageList {
         extras.tick(budget);
     }
 
-    /** Returns the oldest ready run, or null if there is none or a {@linkplain RetentionHolds hold} keeps it. */
+    /** Returns the oldest ready run, or null if there is none or a {@linkplain RetentionFloors floor} keeps it. */
     @Nullable
     Run firstUnheld() {
         Run first = ready.first();
-        return first == null || first.position() >= extras.heldFrom() ? null : first;
+        return first == null || first.position() >= extras.lowestFloor() ? null : first;
     }
 
     /** Assigns new positions in the topic to messages that do not come from a publish, such as redriven ones. */

@@ -120,8 +120,8 @@ public final class TopicSubscriptions {
     }
 
     /** Returns a new object at each call, so that a topic needs no heap for it. */
-    public RetentionHolds holds() {
-        return new RetentionHolds(this, lists, dueTimes);
+    public RetentionFloors floors() {
+        return new RetentionFloors(this, lists, dueTimes);
     }
 
     public DefaultExpiry defaultExpiry() {
@@ -343,7 +343,7 @@ public final class TopicSubscriptions {
         TopicSubscription declared =
                 existing == null ? open(new SubscriptionSpec(name, filter, true).withWhere(where)) : existing;
         declared.markDeclared();
-        holds().update(declared);
+        floors().update(declared);
         SubscriptionMode mode = SubscriptionModes.declared(parts.topicTotals().definition(), name);
         if (mode != SubscriptionMode.DEFAULT) {
             SubscriptionModes.set(declared, mode);
@@ -390,7 +390,7 @@ public final class TopicSubscriptions {
                 copy.formerMatches = old.formerMatches;
                 count(copy, 1);
                 scheduleExpiry(copy);
-                holds().update(copy);
+                floors().update(copy);
             }
         }
     }
@@ -405,7 +405,7 @@ public final class TopicSubscriptions {
             byName.put(subscription.name, subscription);
         }
         count(subscription, 1);
-        holds().update(subscription);
+        floors().update(subscription);
         return subscription;
     }
 
@@ -419,7 +419,7 @@ public final class TopicSubscriptions {
     /** Removes a subscription with its cursor and its unsettled messages. The caller must trim its message list. */
     public void remove(TopicSubscription subscription) {
         subscription.close();
-        holds().release(subscription);
+        floors().release(subscription);
         expiries.set(subscription.id(), DueTimes.NEVER);
         dueTimes.set(subscription.id(), DueTimes.NEVER);
         byId.remove(subscription.id());
@@ -443,10 +443,10 @@ public final class TopicSubscriptions {
 
     /**
      * Queues an active subscription for a dispatch, after its consumers, their credit or its messages have changed.
-     * Of a dormant one, it only updates the {@linkplain RetentionHolds hold}.
+     * Of a dormant one, it only updates the {@linkplain RetentionFloors floor}.
      */
     public void scheduleDispatch(TopicSubscription subscription) {
-        holds().update(subscription);
+        floors().update(subscription);
         if (!subscription.isDormant()) {
             lists.beforeChange(subscription.list).idleSubscriptions.remove(subscription);
             subscription.subscription().awaitDispatch();
@@ -464,7 +464,7 @@ public final class TopicSubscriptions {
      * its expiry if its last user has left. It {@linkplain TopicSubscription#becomeDormantIfUnused may become dormant}.
      */
     public void afterDispatch(TopicSubscription subscription) {
-        holds().update(subscription);
+        floors().update(subscription);
         if (subscription.beginExpiry()) {
             scheduleExpiry(subscription);
         }
@@ -520,7 +520,7 @@ public final class TopicSubscriptions {
     }
 
     public void verify() {
-        holds().verify();
+        floors().verify();
         for (TopicSubscription each : byId.all()) {
             Check.same(each.expiryMs(), expiries.dueMs(each.id()), "expiry of a subscription");
             boolean listed = parts.activeIds().contains(each.id())

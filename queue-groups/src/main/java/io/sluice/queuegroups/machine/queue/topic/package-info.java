@@ -11,7 +11,7 @@
  *       requests of clients, and {@link SoftDeletedSubscriptions} stores those that can be undeleted.
  *       {@link SubscriptionMatches} changes their filters and selectors.
  *   <li>Streams: {@link StreamExtras} adds {@link Compaction}, {@link AbortedRecords} and {@link RecordTimes} to a
- *       list. {@link RetentionHolds} keeps retention from removing what durable subscriptions need.
+ *       list. {@link RetentionFloors} keeps retention from removing what durable subscriptions need.
  *   <li>MQTT: {@link TopicSessions} gives each session its own list (ADR 0132), and {@link RetainedMessages} stores the
  *       retained messages.
  * </ul>

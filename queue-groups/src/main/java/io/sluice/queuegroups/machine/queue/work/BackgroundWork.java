@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * consolidated messages to another queue or an outbox. Otherwise it frees heap, and a pause does not affect it.
  *
  * <p><em>Invariants:</em> paused work is never due, so it causes no tick. Deliveries depend on this work only
- * if it {@linkplain #holdsExpired holds expired messages}.
+ * if it {@linkplain #keepsExpired holds expired messages}.
  */
 public final class BackgroundWork {
     /** While expiry is paused, a dispatch fills the outbox for the dead-letter exchange only up to this length. */
@@ -73,7 +73,7 @@ public final class BackgroundWork {
         this.redrive = redrive;
         this.deadLetters = deadLetters;
         limits.leaveExcessToTicksWhile(this::shrinksInSteps);
-        totals.holdExpiredWhile(this::holdsExpired);
+        totals.keepExpiredWhile(this::keepsExpired);
     }
 
     public boolean isPaused() {
@@ -179,7 +179,7 @@ public final class BackgroundWork {
      * Returns whether a dispatch must leave expired messages in the backlog. During a pause they leave only as fast as
      * the outbox for the dead-letter exchange drains. Each round of that outbox dispatches the queue again.
      */
-    private boolean holdsExpired() {
+    private boolean keepsExpired() {
         return isPaused()
                 && hasBegun(Kind.EXPIRY)
                 && growsHeap(Kind.EXPIRY)

@@ -18,7 +18,7 @@ import java.util.Objects;
  *
  * <p><em>Confined to:</em> the shard's context.
  */
-final class LookupTurns {
+final class LookupScheduler {
     private static final int BATCH_LOOKUPS = 32;
     /** In runs, of which one takes well under 100 ns. */
     private static final int BATCH_WORK = 4_096;
@@ -31,7 +31,7 @@ final class LookupTurns {
 
     private record Job(StreamLookup lookup, Promise<Void> done) {}
 
-    LookupTurns(ReadHost host) {
+    LookupScheduler(ReadHost host) {
         this.host = host;
     }
 

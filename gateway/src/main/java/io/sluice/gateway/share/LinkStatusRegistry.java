@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The status of the links that run on this node, for the admin API and the metrics. Safe for any thread. */
-public final class LinkBoard implements NodeLinks {
+public final class LinkStatusRegistry implements NodeLinks {
     private final Map<Long, LinkStatus> statuses = new ConcurrentHashMap<>();
     private final Supplier<Set<Integer>> ledShards;
 
     /** @param ledShards returns the numbers of the shards that this node leads */
-    public LinkBoard(Supplier<Set<Integer>> ledShards, Meters meters) {
+    public LinkStatusRegistry(Supplier<Set<Integer>> ledShards, Meters meters) {
         this.ledShards = ledShards;
         meters.table(LinkStatus.COLUMNS, this::rows);
     }

@@ -9,8 +9,8 @@ import java.util.Map;
  * @param messages exact for {@code maxMessages}; estimated from the average message size for {@code maxBytes}
  * @param bytes estimated from the average message size
  */
-public record HeldRetention(String subscription, long messages, long bytes) {
-    public static final HeldRetention NONE = new HeldRetention("", 0, 0);
+public record ExcessRetention(String subscription, long messages, long bytes) {
+    public static final ExcessRetention NONE = new ExcessRetention("", 0, 0);
 
     /** The names in the admin API. */
     public static final String MESSAGES = "heldMessages";
@@ -20,7 +20,7 @@ public record HeldRetention(String subscription, long messages, long bytes) {
 
     /**
      * The statistics of a queue are numbers. So the subscription's name follows this prefix in the name of a statistic,
-     * whose value is the number of bytes. The sums over partitions then show which subscription holds the most.
+     * whose value is the number of bytes. The sums over partitions then show which subscription keeps the most.
      */
     private static final String BY_PREFIX = "heldBy:";
 
@@ -35,13 +35,13 @@ public record HeldRetention(String subscription, long messages, long bytes) {
                 .with(BY_PREFIX + subscription, before.getOrDefault(BY_PREFIX + subscription, 0L) + bytes);
     }
 
-    /** Returns the sums in the details, with the subscription that holds the most bytes. */
-    public static HeldRetention in(QueueDetails details) {
+    /** Returns the sums in the details, with the subscription that keeps the most bytes. */
+    public static ExcessRetention in(QueueDetails details) {
         Map<String, Long> figures = details.figures();
         return figures.entrySet().stream()
                 .filter(figure -> namesSubscription(figure.getKey()))
                 .max(Map.Entry.comparingByValue())
-                .map(most -> new HeldRetention(
+                .map(most -> new ExcessRetention(
                         most.getKey().substring(BY_PREFIX.length()),
                         figures.getOrDefault(MESSAGES, 0L),
                         figures.getOrDefault(BYTES, 0L)))

@@ -1,6 +1,6 @@
 package io.sluice.queuegroups.machine.queue.topic;
 
-import io.sluice.queuegroups.api.HeldRetention;
+import io.sluice.queuegroups.api.ExcessRetention;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.machine.context.QueueDefinition;
 import io.sluice.queuegroups.machine.state.Check;
@@ -13,21 +13,21 @@ import java.util.TreeMap;
 
 /**
  * Keeps the retention of a stream with {@code keepUnacked} from removing what durable subscriptions need (ADR 0277).
- * Each of them has a <em>hold</em> in its message list, at the lowest position that it has not read or not settled.
- * Retention removes only the messages before the lowest hold.
+ * Each of them has a <em>floor</em> in its message list, at the lowest position that it has not read or not settled.
+ * Retention removes only the messages before the lowest floor.
  *
- * <p>The holds are derived from the subscriptions, so no snapshot has them. This class has no state of its own.
+ * <p>The floors are derived from the subscriptions, so no snapshot has them. This class has no state of its own.
  *
- * <p><em>Invariants:</em> between two commands, every hold is exact; otherwise a replica that has read a snapshot would
- * remove other messages. Within a command, a hold may be too low, but never too high while messages are removed.
+ * <p><em>Invariants:</em> between two commands, every floor is exact; otherwise a replica that has read a snapshot would
+ * remove other messages. Within a command, a floor may be too low, but never too high while messages are removed.
  *
- * @param due receives the time at which a list needs a tick, whenever its lowest hold changes
+ * @param due receives the time at which a list needs a tick, whenever its lowest floor changes
  */
-public record RetentionHolds(TopicSubscriptions subscriptions, TopicMessageLists lists, DueTimes due) {
-    /** The position of a subscription that holds nothing, and the lowest hold of a list that has none. */
+public record RetentionFloors(TopicSubscriptions subscriptions, TopicMessageLists lists, DueTimes due) {
+    /** The position of a subscription without a floor, and the lowest floor of a list that has none. */
     static final long NONE = DueTimes.NEVER;
 
-    /** The heap of one hold. */
+    /** The heap of one floor. */
     static final int HEAP_BYTES = 80;
 
     /** Must follow each change of the subscription's cursor, of its unsettled messages and of its durability. */
@@ -35,16 +35,16 @@ public record RetentionHolds(TopicSubscriptions subscriptions, TopicMessageLists
         set(subscription, positionOf(subscription));
     }
 
-    /** Removes the hold of a subscription that ends, or that is about to leave its list. */
+    /** Removes the floor of a subscription that ends, or that is about to leave its list. */
     void release(TopicSubscription subscription) {
         set(subscription, NONE);
     }
 
     private void set(TopicSubscription subscription, long position) {
         TopicMessageList list = subscription.list;
-        long before = list.extras.heldFrom();
-        list.extras.hold(subscription.id(), position);
-        if (list.extras.heldFrom() != before) {
+        long before = list.extras.lowestFloor();
+        list.extras.setFloor(subscription.id(), position);
+        if (list.extras.lowestFloor() != before) {
             due.set(list.id, list.nextDueMs());
         }
     }
@@ -59,12 +59,12 @@ public record RetentionHolds(TopicSubscriptions subscriptions, TopicMessageLists
                 : Math.min(unread, subscription.subscription().lowestUnsettledPosition());
     }
 
-    /** Returns how many messages from the start of the list's first run no subscription holds. */
-    static int unheldCount(TopicMessageList list, Run first) {
-        return (int) Math.max(0, Math.min(first.count(), list.extras.heldFrom() - first.position()));
+    /** Returns how many messages from the start of the list's first run no subscription needs. */
+    static int removableCount(TopicMessageList list, Run first) {
+        return (int) Math.max(0, Math.min(first.count(), list.extras.lowestFloor() - first.position()));
     }
 
-    /** Returns how many of the list's ready messages are before the position of a hold. */
+    /** Returns how many of the list's ready messages are before the position of a floor. */
     static long countBefore(TopicMessageList list, long position) {
         MessageList ready = list.ready;
         if (position <= ready.headPosition()) {
@@ -74,46 +74,46 @@ public record RetentionHolds(TopicSubscriptions subscriptions, TopicMessageLists
     }
 
     /** Returns how many messages retention may remove at most, in all lists. Changes nothing. */
-    public long unheldCount() {
+    public long removableCount() {
         return lists.readOnly().stream()
-                .mapToLong(list -> countBefore(list, list.extras.heldFrom()))
+                .mapToLong(list -> countBefore(list, list.extras.lowestFloor()))
                 .sum();
     }
 
-    /** Returns what the slowest durable subscription of each list holds beyond the retention. Changes nothing. */
-    public List<HeldRetention> ofSlowest(long nowMs) {
+    /** Returns what the slowest durable subscription of each list keeps beyond the retention. Changes nothing. */
+    public List<ExcessRetention> ofSlowest(long nowMs) {
         return lists.readOnly().stream()
-                .filter(list -> list.extras.heldFrom() != NONE)
-                .map(list -> heldBy(subscriptions.get(list.extras.slowestHolderId()), countBeyond(list, nowMs)))
+                .filter(list -> list.extras.lowestFloor() != NONE)
+                .map(list -> excessOf(subscriptions.get(list.extras.slowestSubscriptionId()), countBeyond(list, nowMs)))
                 .toList();
     }
 
-    /** Returns what these subscriptions hold beyond the retention, by name, without those that hold nothing there. */
-    public Map<String, HeldRetention> of(List<TopicSubscription> some, long nowMs) {
+    /** Returns what these subscriptions keep beyond the retention, by name, without those that keep nothing there. */
+    public Map<String, ExcessRetention> of(List<TopicSubscription> some, long nowMs) {
         Map<Long, Long> beyondByList = new TreeMap<>();
-        Map<String, HeldRetention> found = new TreeMap<>();
+        Map<String, ExcessRetention> found = new TreeMap<>();
         for (TopicSubscription each : some) {
-            HeldRetention held =
-                    heldBy(each, beyondByList.computeIfAbsent(each.list.id, id -> countBeyond(each.list, nowMs)));
-            if (held.messages() > 0) {
-                found.put(each.name, held);
+            ExcessRetention excess =
+                    excessOf(each, beyondByList.computeIfAbsent(each.list.id, id -> countBeyond(each.list, nowMs)));
+            if (excess.messages() > 0) {
+                found.put(each.name, excess);
             }
         }
         return found;
     }
 
-    private static HeldRetention heldBy(TopicSubscription subscription, long beyondCount) {
+    private static ExcessRetention excessOf(TopicSubscription subscription, long beyondCount) {
         TopicMessageList list = subscription.list;
-        long count = beyondCount == 0 ? 0 : beyondCount - countBefore(list, list.extras.holdOf(subscription.id()));
+        long count = beyondCount == 0 ? 0 : beyondCount - countBefore(list, list.extras.floorOf(subscription.id()));
         return count <= 0
-                ? HeldRetention.NONE
-                : new HeldRetention(
+                ? ExcessRetention.NONE
+                : new ExcessRetention(
                         subscription.name,
                         count,
                         Math.round((double) list.ready.bytes() * count / list.ready.messages()));
     }
 
-    /** Returns how many of the list's ready messages its retention would remove if nothing held them. */
+    /** Returns how many of the list's ready messages its retention would remove without the floors. */
     private static long countBeyond(TopicMessageList list, long nowMs) {
         QueueDefinition stream = list.definition();
         Run first = list.ready.first();
@@ -135,13 +135,13 @@ public record RetentionHolds(TopicSubscriptions subscriptions, TopicMessageLists
         int count = 0;
         for (TopicSubscription each : subscriptions.all()) {
             long expected = positionOf(each);
-            Check.same(expected, each.list.extras.holdOf(each.id()), "hold of a subscription");
+            Check.same(expected, each.list.extras.floorOf(each.id()), "hold of a subscription");
             count += expected == NONE ? 0 : 1;
         }
         Check.same(
                 count,
                 lists.readOnly().stream()
-                        .mapToInt(list -> list.extras.holdCount())
+                        .mapToInt(list -> list.extras.floorCount())
                         .sum(),
                 "holds of a stream");
     }

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class QuestionTurnsTest {
+class QuerySchedulerTest {
     private long nowMs;
     private final Contention contention = new Contention(() -> nowMs * 1_000_000);
     private final ShardMachine machine = new ShardMachine(MachineLimits.DEFAULT);
     private final ArrayDeque<Runnable> worker = new ArrayDeque<>();
     private final Map<Long, Runnable> timers = new HashMap<>();
     private final List<Integer> answered = new ArrayList<>();
-    private final QuestionTurns turns = new QuestionTurns(contention, this::withMachine, timers::put);
+    private final QueryScheduler turns = new QueryScheduler(contention, this::withMachine, timers::put);
 
     @Test
     void groupsTakeTurnsWithoutAPauseWhileNoLightTenantWaits() {

@@ -9,14 +9,14 @@ import java.util.function.LongSupplier;
  *
  * <p>Safe for any thread.
  */
-public final class TurnClock {
+public final class SliceClock {
     private final LongSupplier nowNs;
 
     // One for each node, which lasts as long as the node's event loops.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<AtomicLong> turnsNs = ThreadLocal.withInitial(AtomicLong::new);
 
-    public TurnClock(LongSupplier nowNs) {
+    public SliceClock(LongSupplier nowNs) {
         this.nowNs = nowNs;
     }
 

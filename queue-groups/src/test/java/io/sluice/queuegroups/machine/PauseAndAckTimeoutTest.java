@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Queues that are paused, and consumers that hold a message for too long. */
-class HeldBackTest {
+class PauseAndAckTimeoutTest {
     private static final long QUEUE = 10;
     private static final QueueOptions TIMED = QueueOptions.DEFAULT.with(QueueOption.ACK_TIMEOUT_MS, 1_000L);
 

@@ -7,7 +7,7 @@ import java.util.function.DoubleSupplier;
  * readers can saturate a node together although each is within its rates, so all links of an event loop share one
  * schedule. <em>Confined to:</em> one event loop.
  */
-final class CatchUpTurns {
+final class CatchUpThrottle {
     /** It is well below the time after which a silent link counts as stalled. */
     static final long MAX_WAIT_MS = 10_000;
 
@@ -20,7 +20,7 @@ final class CatchUpTurns {
     private final DoubleSupplier contentionLevel;
     private long freeMs = Long.MIN_VALUE;
 
-    CatchUpTurns(DoubleSupplier contentionLevel) {
+    CatchUpThrottle(DoubleSupplier contentionLevel) {
         this.contentionLevel = contentionLevel;
     }
 

@@ -5,11 +5,11 @@ import io.sluice.protocol.RoutingChange;
 import io.sluice.protocol.frame.FrameType.Sender;
 import io.sluice.tenantmanager.api.QueueAdmin;
 import io.sluice.tenantmanager.api.RoutingAccess;
-import io.sluice.tenantmanager.api.RoutingDoor;
+import io.sluice.tenantmanager.api.RoutingGuard;
 import io.vertx.core.Future;
 
 /** Checks the permissions of a change, and records nothing. */
-public final class FakeRoutingDoor implements RoutingDoor {
+public final class FakeRoutingGuard implements RoutingGuard {
     @Override
     public Future<Answer> change(QueueAdmin.Caller caller, String group, RoutingChange change, Sender send) {
         String denied = RoutingAccess.denied(caller.key(), group, change);

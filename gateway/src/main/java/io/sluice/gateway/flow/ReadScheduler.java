@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * <p>The lowest ticket goes first. A session keeps its ticket until it is served, also over polls that end empty.
  * <em>Confined to:</em> one event loop.
  */
-public final class ReadTurns {
+public final class ReadScheduler {
     /** The weight of a read of the largest size. */
     public static final int FULL = 64;
 
@@ -28,7 +28,7 @@ public final class ReadTurns {
     private boolean pumping;
     private boolean armed;
 
-    ReadTurns(Throttle throttle, Timers timers) {
+    ReadScheduler(Throttle throttle, Timers timers) {
         this.throttle = throttle;
         this.timers = timers;
     }

@@ -26,7 +26,7 @@ import java.util.function.Function;
  *
  * <p><em>Confined to:</em> the shard's context.
  */
-final class QuestionTurns {
+final class QueryScheduler {
     /**
      * The pause as a multiple of the query's duration. Slow queries then lock the machine for a quarter of the time.
      */
@@ -52,7 +52,7 @@ final class QuestionTurns {
      * @param withMachine runs a task between two entries, on another thread
      * @param afterMs sets a timer
      */
-    QuestionTurns(
+    QueryScheduler(
             Contention contention,
             Function<Consumer<ShardMachine>, Future<?>> withMachine,
             BiConsumer<Long, Runnable> afterMs) {

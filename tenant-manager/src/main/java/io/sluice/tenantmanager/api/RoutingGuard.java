@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * the command itself, so that it keeps its place among the client's other requests. Safe for any thread.
  */
 @FunctionalInterface
-public interface RoutingDoor {
+public interface RoutingGuard {
     /**
      * Checks a change, has it sent, and records it.
      *

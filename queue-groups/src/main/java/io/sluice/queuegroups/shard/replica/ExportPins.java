@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Tracks what running exports freeze on this replica: log entries, which must not be released, and for a short time the
  * outboxes. Safe for any thread.
  */
-public final class ExportHolds {
+public final class ExportPins {
     private final Map<Long, LivePins> pinsByExport = new ConcurrentHashMap<>();
     private final Map<Long, Long> pausedTenantByExport = new ConcurrentHashMap<>();
 

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /** Lets a node start on a full disk: it writes small files before its logs are open and can give their spares up. */
-public final class StartingRoom {
+public final class StartupSpace {
     /** Some file systems show freed space late, and the start must not give up all that is held. */
     private static final int MAX_STEPS = 8;
 
-    private StartingRoom() {}
+    private StartupSpace() {}
 
     /** Call it with the data folder locked. */
     public static void make(Path folder) {

@@ -1,13 +1,13 @@
 package io.sluice.gateway.share;
 
-import static io.sluice.gateway.share.CatchUpTurns.BYTES_PER_MILLISECOND;
+import static io.sluice.gateway.share.CatchUpThrottle.BYTES_PER_MILLISECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class CatchUpTurnsTest {
+class CatchUpThrottleTest {
     private double level = 10;
-    private final CatchUpTurns turns = new CatchUpTurns(() -> level);
+    private final CatchUpThrottle turns = new CatchUpThrottle(() -> level);
 
     @Test
     void linksShareOneScheduleInProportionToTheLevelAndTheirReads() {
@@ -20,12 +20,12 @@ class CatchUpTurnsTest {
     @Test
     void aSmallReadDoesNotWaitBehindTheOthers() {
         assertThat(turns.nextReadMs(100, BYTES_PER_MILLISECOND)).isEqualTo(110);
-        assertThat(turns.nextReadMs(100, CatchUpTurns.MIN_READ_BYTES - 1)).isEqualTo(100);
+        assertThat(turns.nextReadMs(100, CatchUpThrottle.MIN_READ_BYTES - 1)).isEqualTo(100);
     }
 
     @Test
     void theWaitHasALimitAndEndsWithTheContention() {
-        assertThat(turns.nextReadMs(100, Integer.MAX_VALUE)).isEqualTo(100 + CatchUpTurns.MAX_WAIT_MS);
+        assertThat(turns.nextReadMs(100, Integer.MAX_VALUE)).isEqualTo(100 + CatchUpThrottle.MAX_WAIT_MS);
         level = 0.5;
         assertThat(turns.nextReadMs(200, BYTES_PER_MILLISECOND)).isEqualTo(200);
         level = 10;

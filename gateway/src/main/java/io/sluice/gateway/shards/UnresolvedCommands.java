@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Invariants:</em> the first entry contains {@code resolvedSequence + 1}. Sequence numbers between two entries
  * already had their outcome.
  */
-final class Unresolved {
+final class UnresolvedCommands {
     /** The heap that a command uses in addition to its bytes. */
     private static final long OVERHEAD_BYTES = 256;
 
@@ -24,14 +24,14 @@ final class Unresolved {
      * @param retryAfterMs the retry time that the client gets with a rejection
      */
     record Entry(long first, long last, long cost, int retryAfterMs, ShardCommand command) {
-        long heldBytes() {
+        long heapBytes() {
             return OVERHEAD_BYTES + command.sizeBytes();
         }
     }
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long resolvedSequence;
-    private long heldBytes;
+    private long heapBytes;
 
     void startAfter(long lastSequence) {
         resolvedSequence = lastSequence;
@@ -46,15 +46,15 @@ final class Unresolved {
     }
 
     /** Returns the memory that the commands use. */
-    long heldBytes() {
-        return heldBytes;
+    long heapBytes() {
+        return heapBytes;
     }
 
     void add(Entry entry) {
         if (entries.isEmpty()) {
             resolvedSequence = entry.first - 1;
         }
-        heldBytes += entry.heldBytes();
+        heapBytes += entry.heapBytes();
         entries.addLast(entry);
     }
 
@@ -72,7 +72,7 @@ final class Unresolved {
         long cost = 0;
         for (Entry head = entries.peekFirst(); head != null && head.last <= sequence; head = entries.peekFirst()) {
             cost += freedCost.applyAsLong(head);
-            heldBytes -= head.heldBytes();
+            heapBytes -= head.heapBytes();
             entries.removeFirst();
         }
         if (!entries.isEmpty()) {
