@@ -9,7 +9,7 @@ import io.sluice.app.offline.VerifyCommand;
 import io.sluice.app.process.LogOutput;
 import io.sluice.app.process.ParentWatch;
 import io.sluice.app.process.SighupHandler;
-import io.sluice.app.start.DeclaredLoss;
+import io.sluice.app.start.Lost;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.ConfigException;
 import io.sluice.config.ConfigLoader;
@@ -49,7 +49,7 @@ public final class Main {
 
     /** Where {@code up} runs its node. */
     interface Host {
-        Node start(LoadedConfig loaded, DeclaredLoss lost) throws StartRefused;
+        Node start(LoadedConfig loaded, Lost lost) throws StartRefused;
     }
 
     Main(PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -131,7 +131,7 @@ public final class Main {
         }
         if (starts(args, "up")) {
             List<String> flags = new ArrayList<>(args.subList(1, args.size()));
-            DeclaredLoss lost = new DeclaredLoss(flags.remove("--replace"), flags.remove("--new-secret"));
+            Lost lost = new Lost(flags.remove("--replace"), flags.remove("--new-secret"));
             ProcessResources resources = new ProcessResources(
                     Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), maxOpenFiles());
             out.println(host.start(load(flags, resources), lost).readyLine());
@@ -175,7 +175,7 @@ public final class Main {
         return DONE;
     }
 
-    private static Node startAsProcess(LoadedConfig loaded, DeclaredLoss lost) throws StartRefused {
+    private static Node startAsProcess(LoadedConfig loaded, Lost lost) throws StartRefused {
         ParentWatch.start();
         LogOutput.apply(loaded.config().logging());
         SighupHandler.install(() -> {});

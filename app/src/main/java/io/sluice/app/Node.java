@@ -2,7 +2,7 @@ package io.sluice.app;
 
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.start.ClosingStack;
-import io.sluice.app.start.DeclaredLoss;
+import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.LoadedConfig;
@@ -50,16 +50,16 @@ final class Node {
      * @throws StartRefused when it can't; whatever was opened is closed again
      */
     static Node start(LoadedConfig loaded) throws StartRefused {
-        return start(loaded, DeclaredLoss.NOTHING);
+        return start(loaded, Lost.NOTHING);
     }
 
     /** As {@link #start(LoadedConfig)}, where something is lost. */
-    static Node start(LoadedConfig loaded, DeclaredLoss lost) throws StartRefused {
+    static Node start(LoadedConfig loaded, Lost lost) throws StartRefused {
         return start(loaded, lost, Shutdown.OF_PROCESS, new AdminDescriptionCache());
     }
 
     /** For a node that may share its JVM. */
-    static Node start(LoadedConfig loaded, DeclaredLoss lost, Shutdown shutdown, AdminDescriptionCache description)
+    static Node start(LoadedConfig loaded, Lost lost, Shutdown shutdown, AdminDescriptionCache description)
             throws StartRefused {
         return new NodeStarter(loaded, lost, shutdown, description).start();
     }

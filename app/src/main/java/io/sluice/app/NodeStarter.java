@@ -19,15 +19,15 @@ import io.sluice.app.operator.AdminTokenSource;
 import io.sluice.app.operator.OperatorListener;
 import io.sluice.app.operator.OperatorRoutes;
 import io.sluice.app.operator.OtlpSpans;
-import io.sluice.app.report.CatchUpCheck;
+import io.sluice.app.report.CatchUp;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.report.LastReports;
 import io.sluice.app.report.LoadMeter;
 import io.sluice.app.start.AdapterPorts;
 import io.sluice.app.start.AdvertisedAddresses;
 import io.sluice.app.start.ClosingStack;
-import io.sluice.app.start.DeclaredLoss;
 import io.sluice.app.start.Endpoints;
+import io.sluice.app.start.Lost;
 import io.sluice.app.start.Readiness;
 import io.sluice.app.start.StartRefused;
 import io.sluice.app.start.StartStep;
@@ -93,7 +93,7 @@ final class NodeStarter {
     private final LoadedConfig loaded;
     private final SluiceConfig config;
     private final Membership membership;
-    private final DeclaredLoss lost;
+    private final Lost lost;
     private final Shutdown shutdown;
     private final AdminDescriptionCache description;
     private final ClusterJoin entry;
@@ -103,7 +103,7 @@ final class NodeStarter {
     private final ClusterClock clock =
             new ClusterClock(System::currentTimeMillis, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
-    NodeStarter(LoadedConfig loaded, DeclaredLoss lost, Shutdown shutdown, AdminDescriptionCache description) {
+    NodeStarter(LoadedConfig loaded, Lost lost, Shutdown shutdown, AdminDescriptionCache description) {
         this.loaded = loaded;
         this.lost = lost;
         this.shutdown = shutdown;
@@ -359,7 +359,7 @@ final class NodeStarter {
     private void requireShards(QueueGroups groups, TenantManager tenants, LastReports reports, LogNode logs) {
         readiness.require("a shard has no leader", () -> haveLeaders(groups, tenants.clusterMap()));
         Set<String> opened = groups.shards().stream().map(ShardStatus::name).collect(Collectors.toSet());
-        CatchUpCheck catchUp = new CatchUpCheck(reports, opened, System::nanoTime);
+        CatchUp catchUp = new CatchUp(reports, opened, System::nanoTime);
         readiness.require(
                 "a replica is still catching up with its leader",
                 () -> catchUp.isDone(groups.shards(), tenants.clusterMap().unsettled()));

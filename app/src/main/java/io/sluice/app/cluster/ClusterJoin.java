@@ -6,11 +6,11 @@ import io.sluice.app.folder.DataFolder;
 import io.sluice.app.grid.Grid;
 import io.sluice.app.grid.GridBuckets;
 import io.sluice.app.grid.GridWatch;
+import io.sluice.app.grid.LateBuckets;
 import io.sluice.app.grid.NodeCount;
-import io.sluice.app.grid.PendingGridBuckets;
 import io.sluice.app.report.ClusterReports;
 import io.sluice.app.start.ClosingStack;
-import io.sluice.app.start.DeclaredLoss;
+import io.sluice.app.start.Lost;
 import io.sluice.app.start.StartRefused;
 import io.sluice.app.start.StartStep;
 import io.sluice.app.tls.ClusterTls;
@@ -40,12 +40,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterJoin {
     private final SluiceConfig config;
     private final Membership membership;
-    private final DeclaredLoss lost;
+    private final Lost lost;
     private final ClusterClock clock;
     private final ClosingStack parts;
 
-    public ClusterJoin(
-            SluiceConfig config, Membership membership, DeclaredLoss lost, ClusterClock clock, ClosingStack parts) {
+    public ClusterJoin(SluiceConfig config, Membership membership, Lost lost, ClusterClock clock, ClosingStack parts) {
         this.config = config;
         this.membership = membership;
         this.lost = lost;
@@ -95,8 +94,7 @@ public final class ClusterJoin {
         if (membership.isAlone()) {
             return TenantManager.localTokens();
         }
-        PendingGridBuckets buckets =
-                new PendingGridBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
+        LateBuckets buckets = new LateBuckets(Grid.directory(vertx).joined(), reports, clock::nowMs);
         return parts.add("rate limits", TenantManager.leasedTokens(buckets, meters));
     }
 

@@ -55,8 +55,8 @@ class LastReportsTest {
         assertThat(leader.node()).isEqualTo("elected");
     }
 
-    private CatchUpCheck catchUp(String... logs) {
-        return new CatchUpCheck(last, Set.of(logs), () -> nowNs);
+    private CatchUp catchUp(String... logs) {
+        return new CatchUp(last, Set.of(logs), () -> nowNs);
     }
 
     private static List<ShardStatus> replica(boolean leads, long appliedIndex) {
@@ -66,7 +66,7 @@ class LastReportsTest {
 
     @Test
     void aReplicaHasCaughtUpOnceItHasWhatItsLeaderReportedLately() {
-        CatchUpCheck catchUp = catchUp("shard-0");
+        CatchUp catchUp = catchUp("shard-0");
         last.put(report("n2", true, 90));
         assertThat(catchUp.isDone(replica(false, 89), List.of())).isFalse();
         nowNs = TimeUnit.SECONDS.toNanos(60);

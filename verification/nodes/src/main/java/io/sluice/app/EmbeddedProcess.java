@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import io.sluice.app.process.LogOutput;
-import io.sluice.app.start.DeclaredLoss;
+import io.sluice.app.start.Lost;
 import io.sluice.app.start.StartRefused;
 import io.sluice.config.LoadedConfig;
 import io.sluice.nodes.MortalDisk;
@@ -85,7 +85,7 @@ public final class EmbeddedProcess extends Process {
         }
     }
 
-    private Node startNode(LoadedConfig loaded, DeclaredLoss lost) throws StartRefused {
+    private Node startNode(LoadedConfig loaded, Lost lost) throws StartRefused {
         String wanted = loaded.config().node().id() + " of cluster "
                 + loaded.config().cluster().name();
         if (!RUNNING_IDS.add(wanted)) {

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  *
  * <p><em>Invariants:</em> a replica that has caught up once is never behind again. Safe for any thread.
  */
-public final class CatchUpCheck {
+public final class CatchUp {
     /** A replica may trail its leader by this time. It is a little more than the usual period of probes. */
     private static final int MAX_LAG_S = 6;
 
@@ -32,7 +32,7 @@ public final class CatchUpCheck {
     private record Target(long index, long atNs) {}
 
     /** @param nowNs a clock that never jumps */
-    public CatchUpCheck(LastReports reports, Set<String> logs, LongSupplier nowNs) {
+    public CatchUp(LastReports reports, Set<String> logs, LongSupplier nowNs) {
         this.reports = reports;
         this.nowNs = nowNs;
         this.behind = new HashSet<>(logs);

@@ -13,11 +13,11 @@ import java.util.function.LongSupplier;
  * The cluster's token buckets, for use before this node has joined Hazelcast. Until the join, every call on a bucket
  * fails, and the node counts no Hazelcast members. Afterwards, calls go to {@link GridBuckets}. Safe for any thread.
  */
-public final class PendingGridBuckets implements ClusterBuckets {
+public final class LateBuckets implements ClusterBuckets {
     private final NodeCount nodes;
     private final CompletableFuture<ClusterBuckets> joined = new CompletableFuture<>();
 
-    public PendingGridBuckets(Future<HazelcastInstance> grid, NodeCount nodes, LongSupplier clusterMs) {
+    public LateBuckets(Future<HazelcastInstance> grid, NodeCount nodes, LongSupplier clusterMs) {
         this.nodes = nodes;
         grid.onSuccess(member -> joined.complete(new GridBuckets(member, nodes, clusterMs)));
     }

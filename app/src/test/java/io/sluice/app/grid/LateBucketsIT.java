@@ -16,19 +16,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class PendingGridBucketsIT {
+final class LateBucketsIT {
     private final Promise<HazelcastInstance> joined = Promise.promise();
 
     @Test
     void fewerThanHalfOfTheNodesAreThereUntilTheGridIsJoined() {
-        PendingGridBuckets buckets = new PendingGridBuckets(joined.future(), () -> 3, System::currentTimeMillis);
+        LateBuckets buckets = new LateBuckets(joined.future(), () -> 3, System::currentTimeMillis);
         assertThat(buckets.gridNodes()).isZero();
         assertThat(buckets.allNodes()).isEqualTo(3);
     }
 
     @Test
     void aBucketOpenedBeforeTheGridIsJoinedIsTheGridsAfterwardsWithTheRateOfThen() throws Exception {
-        PendingGridBuckets buckets = new PendingGridBuckets(joined.future(), () -> 1, System::currentTimeMillis);
+        LateBuckets buckets = new LateBuckets(joined.future(), () -> 1, System::currentTimeMillis);
         ClusterBucket early = buckets.open("acme/publish", new Rate(1, 10));
         assertThatThrownBy(() -> early.settle(0, 1).toCompletableFuture().join())
                 .isInstanceOf(CompletionException.class)

@@ -5,6 +5,6 @@ package io.sluice.app.start;
  * @param replicas whether the node has lost its logs, and must copy them from the other nodes ({@code --replace})
  * @param secret whether the cluster secret was lost, and a new one replaces it ({@code --new-secret})
  */
-public record DeclaredLoss(boolean replicas, boolean secret) {
-    public static final DeclaredLoss NOTHING = new DeclaredLoss(/* replicas= */ false, /* secret= */ false);
+public record Lost(boolean replicas, boolean secret) {
+    public static final Lost NOTHING = new Lost(/* replicas= */ false, /* secret= */ false);
 }
