@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public record TransactionSeries(String tenant, int count, long oldestAgeMs, List<Named> named) {
     static final List<Meters.Column> OF_TENANT = List.of(
             new Meters.Column("sluice_transactions_open", "Unfinished transactions of Kafka's clients"),
-            new Meters.Column("sluice_transactions_oldest_age_seconds", "Age of the oldest one"));
+            new Meters.Column("sluice_transactions_oldest_age_seconds", "Age of the oldest unfinished transaction"));
     static final List<Meters.Column> OF_NAMED = List.of(
             new Meters.Column("sluice_transaction_age_seconds", "Age of a transaction that holds readers back"));
 

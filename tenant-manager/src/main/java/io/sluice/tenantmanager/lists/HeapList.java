@@ -44,13 +44,13 @@ public final class HeapList {
                 LIST,
                 query -> Future.succeededFuture(
                         JsonArray.of(query.containsKey(TENANT_ID) ? tenantRow(query.getLong(TENANT_ID)) : nodeRow())));
-        meters.gauge("sluice_heap_capacity_bytes", "Heap that all tenants together may hold", account::capacityBytes);
-        meters.gauge("sluice_heap_tenant_limit_bytes", "Heap that one tenant may hold now", account::shareBytes);
+        meters.gauge("sluice_heap_capacity_bytes", "Heap that all tenants together may use", account::capacityBytes);
+        meters.gauge("sluice_heap_tenant_limit_bytes", "Heap that one tenant may use now", account::shareBytes);
         for (HeapUse use : HeapUse.values()) {
-            meters.gauge("sluice_heap_held_bytes", "Heap that tenants hold", () -> heldBytes(use), "use", use.label());
+            meters.gauge("sluice_heap_held_bytes", "Heap that tenants use", () -> heldBytes(use), "use", use.label());
         }
         meters.table(
-                List.of(new Meters.Column("sluice_heap_tenant_bytes", "Heap of the tenants that hold most")),
+                List.of(new Meters.Column("sluice_heap_tenant_bytes", "Heap of the tenants that use the most")),
                 this::series);
         meters.table(
                 List.of(new Meters.Column("sluice_heap_warning", "1 while the largest tenant is close to its limit")),

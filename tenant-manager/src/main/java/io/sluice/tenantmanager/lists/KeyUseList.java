@@ -152,7 +152,7 @@ public final class KeyUseList {
                 recordedSinceMs = lines.isEmpty() ? 0 : Long.parseLong(lines.get(0));
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot read which keys were in use, so that is not known for an hour: {}", e.toString());
+            LOG.warn("cannot read which API keys were in use, so their use is unknown for an hour: {}", e.toString());
         }
     }
 
@@ -171,7 +171,7 @@ public final class KeyUseList {
         try {
             store.save(lines);
         } catch (IOException e) {
-            LOG.warn("cannot save which keys are in use: {}", e.toString());
+            LOG.warn("cannot save which API keys are in use: {}", e.toString());
         }
     }
 }

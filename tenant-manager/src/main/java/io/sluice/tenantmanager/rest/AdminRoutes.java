@@ -297,17 +297,17 @@ public final class AdminRoutes {
         router.errorHandler(
                 404,
                 ctx -> Problem.notFound(
-                                "there is nothing at " + ctx.request().path() + "; GET /v1/openapi.yaml tells what is")
+                                "there is no route " + ctx.request().path() + "; GET /v1/openapi.yaml lists the routes")
                         .send(ctx));
         router.errorHandler(
                 405,
                 ctx -> new Problem(
                                 405,
                                 "NOT_ALLOWED",
-                                "This method is not for this path",
+                                "Method not allowed",
                                 "",
-                                ctx.request().method() + " is not possible at "
-                                        + ctx.request().path() + "; GET /v1/openapi.yaml tells what is")
+                                ctx.request().method() + " is not supported at "
+                                        + ctx.request().path() + "; GET /v1/openapi.yaml lists the routes")
                         .send(ctx));
         return router;
     }

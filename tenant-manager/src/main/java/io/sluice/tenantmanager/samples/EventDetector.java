@@ -74,9 +74,9 @@ final class EventDetector {
         if (!node.alive()) {
             lost.add(node.id());
             happened(
-                    Kind.NODE_LOST, node.id(), "Node " + node.id() + " does not answer. The others serve its clients.");
+                    Kind.NODE_LOST, node.id(), "Node " + node.id() + " does not respond. The other nodes serve its clients.");
         } else if (lost.remove(node.id())) {
-            LOG.info("node {} answers again", node.id());
+            LOG.info("node {} responds again", node.id());
         }
         for (String ailment : node.ailments()) {
             // The node logs its health problems itself. A starting node has a separate event.
@@ -89,7 +89,7 @@ final class EventDetector {
             happened(
                     Kind.DISK_SHORT,
                     node.id(),
-                    "The disk of node " + node.id() + " has less room than its reserve (log.reserveBytes).");
+                    "The disk of node " + node.id() + " has less free space than its reserve (log.reserveBytes).");
         }
     }
 

@@ -47,8 +47,8 @@ public record HeapWarning(String tenant, HeapUse use, String detail) {
         HeapUse cause = 2 * account.heldBytes(tenantId) > account.usedBytes() ? own : common;
         String detail = String.format(
                 Locale.ROOT,
-                "%s holds %.1f MB, mostly for %s, and may hold %.1f MB. That limit falls as the node fills: all tenants"
-                        + " hold %.0f of %.0f MB, mostly for %s. Raise SLUICE_HEAP, or %s.",
+                "%s uses %.1f MB, mostly for %s, and may use %.1f MB. That limit falls as the node fills: all tenants"
+                        + " use %.0f of %.0f MB, mostly for %s. Raise SLUICE_HEAP, or %s.",
                 name,
                 account.heldBytes(tenantId) / 1e6,
                 own.label(),

@@ -47,7 +47,7 @@ final class LeaderWatch implements AutoCloseable {
         boolean outdated = lag.isOverdue(ownIndex, heardIndex, System.nanoTime());
         if (outdated && !directory.isOutdated()) {
             LOG.warn(
-                    "the control log is applied up to {} here and up to {} elsewhere, and keys may have been revoked:"
+                    "the control log is applied up to {} here and up to {} elsewhere, and API keys may have been revoked:"
                             + " this node serves no clients until it has caught up",
                     ownIndex,
                     heardIndex);
@@ -66,9 +66,9 @@ final class LeaderWatch implements AutoCloseable {
         if (stale != directory.isStale()) {
             LOG.warn(
                     stale
-                            ? "no leader of the control shard was heard of for 5 s: this node takes no new clients"
+                            ? "the control shard has had no known leader for 5 s: this node accepts no new clients"
                                     + " until there is one"
-                            : "the control shard has a leader again: this node takes new clients");
+                            : "the control shard has a leader again: this node accepts new clients");
             directory.stale(stale);
         }
     }

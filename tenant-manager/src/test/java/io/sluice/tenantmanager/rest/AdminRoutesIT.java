@@ -339,7 +339,7 @@ class AdminRoutesIT {
         assertThat(server.delete(queue + "?keepMs=1000").status()).isEqualTo(409);
         server.shards.failing(true);
         assertThat(server.delete(queue + "?keepMessages=true").json().getString("detail"))
-                .contains("did not answer");
+                .contains("did not respond");
         assertThat(server.get("/tenants/old/definition").json().encode()).contains("\"q\"");
     }
 

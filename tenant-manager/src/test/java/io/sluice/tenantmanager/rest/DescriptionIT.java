@@ -254,7 +254,7 @@ class DescriptionIT {
             var answer = server.send("POST", "/version/raise", null, "Bearer " + AdminServer.TOKEN);
 
             assertThat(answer.status()).isEqualTo(409);
-            assertThat(answer.toString()).contains("stays at 1, since n2, n3 did not answer");
+            assertThat(answer.toString()).contains("stays at 1, since n2, n3 did not respond");
             assertThat(allowed).hasValue(1);
             assertThat(server.manager.directory().version()).isOne();
         }

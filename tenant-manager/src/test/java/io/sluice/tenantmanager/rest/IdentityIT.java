@@ -115,7 +115,7 @@ class IdentityIT {
     @Test
     void callsOnlyListedOriginsAndRefusesWrongDocuments() throws Exception {
         refused(server.put(LOGINS, logins("")), 400, "an admin has to list");
-        refused(server.put("/identity", "{'origins':['" + issuer + "/path']}"), 400, "is no origin");
+        refused(server.put("/identity", "{'origins':['" + issuer + "/path']}"), 400, "is not an origin");
         assertThat(called).isEmpty();
 
         listProvider("");

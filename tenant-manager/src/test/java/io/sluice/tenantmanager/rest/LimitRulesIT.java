@@ -81,7 +81,7 @@ class LimitRulesIT {
         refused(set(ADMIN, QUEUE, "connections", "1"), 400, "only a tenant has");
         refused(set(ADMIN, QUEUE, PUBLISH, "0"), 400, "a rate must be 1 to");
         refused(set(ADMIN, QUEUE, PUBLISH, "-1"), 400, "value");
-        refused(set(ADMIN, QUEUE, PUBLISH, "1,'until':'noon'"), 400, "is no time");
+        refused(set(ADMIN, QUEUE, PUBLISH, "1,'until':'noon'"), 400, "is not a valid time");
         refused(set(ADMIN, QUEUE, PUBLISH, "1,'until':'1970-01-01T00:00:00Z'"), 400, "in the past");
         refused(set(ADMIN, "tenant", "queues", "{'rate':1}" + LATER), 400, "is a quota");
         refused(set(ADMIN, "tenant", PUBLISH, "1"), 400, "needs 'observe' or 'until'");

@@ -77,7 +77,7 @@ class PartitionRoutesIT {
         assertThat(server.post(QUEUE + "/redrive", "{}").status()).isEqualTo(503);
         assertThat(server.shards.calls("redrive")).isEmpty();
         assertThat(server.post(QUEUE + "/purge", null).json().getString("detail"))
-                .contains("'g~1', did not answer");
+                .contains("'g~1', did not respond");
         assertThat(server.shards.calls("purgeQueue")).hasSize(2);
     }
 
@@ -114,12 +114,12 @@ class PartitionRoutesIT {
 
         server.shards.subscriptionRuns = 0;
         server.shards.nextSubscriptionId = 0;
-        assertThat(server.delete(billing).json().encode()).contains("being made or moved");
+        assertThat(server.delete(billing).json().encode()).contains("being created or moved");
         server.shards.nextSubscriptionId = 9;
         server.shards.failing(server.get("/tenants/acme/groups/g~1").json().getInteger("shard"));
         AdminServer.Answer late = server.delete(billing);
         assertThat(late.status()).isEqualTo(503);
-        assertThat(late.json().encode()).contains("is on record");
+        assertThat(late.json().encode()).contains("is logged");
         assertThat(server.delete(billing).status()).isEqualTo(503);
     }
 
@@ -138,7 +138,7 @@ class PartitionRoutesIT {
         server.put(path, options);
         JsonObject preview =
                 server.patch(path + "?dryRun=true", "{'partitions':4}").json();
-        assertThat(preview.encode()).contains("75 % of the keys").doesNotContain("\"drops\":true");
+        assertThat(preview.encode()).contains("75 % of the message keys").doesNotContain("\"drops\":true");
         assertThat(server.patch(path + "?keepMessages=true", "{'partitions':4}").status())
                 .isEqualTo(status);
         assertThat(server.patch(path + "?force=true", "{'partitions':4}").status())
@@ -151,14 +151,14 @@ class PartitionRoutesIT {
         server.put(topic, "{'form':'topic','overflow':'reject'}");
         assertThat(server.put(topic, "{'partitions':2}").status()).isEqualTo(200);
         assertThat(server.put(topic, "{'partitions':3,'maxMessages':9}").raw().body())
-                .contains("acks make no room");
+                .contains("acks free no capacity");
 
         PolicySpec policy = PolicySpec.of("p", "^t", "all", 0, Map.of("max-length", 9, "overflow", "reject-publish"));
         server.shards.homePolicies = Map.of(1L, new RoutingChange.PutPolicy(policy));
 
         var refused = server.put(topic, "{'partitions':3}");
         assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.raw().body()).contains("acks make no room");
+        assertThat(refused.raw().body()).contains("acks free no capacity");
     }
 
     /** As after a crash between the change in the home group and its way to the others. */

@@ -83,8 +83,8 @@ class SentBackBodiesIT {
         assertThat(warnings("look", end)).isEqualTo("null");
         assertThat(warnings("look", DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(end.atOffset(ZoneOffset.ofHours(2)))))
                 .isEqualTo("null");
-        assertThat(warnings("look", end.plusSeconds(60))).contains("'expires' of key look is read-only");
-        assertThat(warnings("app", end)).contains("'expires' of key app is read-only");
+        assertThat(warnings("look", end.plusSeconds(60))).contains("'expires' of API key look is read-only");
+        assertThat(warnings("app", end)).contains("'expires' of API key app is read-only");
     }
 
     @Test

@@ -52,7 +52,7 @@ class TransactionRoutesIT {
                             server.put(GROUP + "?dryRun=true", "{" + queues + "}"),
                             server.put("/tenants/acme", "{'groups':[{'name':'kafka'," + queues + "}]}")))
                     .allSatisfy(answer -> assertThat(answer.toString())
-                            .contains("409", "kafka/t cannot change its form", "'a b'", "transaction abort"));
+                            .contains("409", "kafka/t cannot change its queue type", "'a b'", "transaction abort"));
             server.put(GROUP + "-bare", "{}");
             assertThat(server.put(GROUP + "-bare", "{'storage':'memory'}").toString())
                     .contains("409", "cannot move to memory");

@@ -61,7 +61,7 @@ class WrongInputIT {
                 "{'weight':101} | weight | 101",
                 "{'limits':[]} | limits | must be of type object",
                 "{'limits':{'nope':1}} | limits.nope | there is no field",
-                "{'maxByte':1} | maxByte | there is no field 'maxByte'; GET /v1/openapi.yaml tells",
+                "{'maxByte':1} | maxByte | there is no field 'maxByte'; GET /v1/openapi.yaml lists",
                 "{'pln':'free'} | pln | there is no field 'pln'; did you mean 'plan'?",
                 "{'limits':{'publish.messagePerSecond':1}}"
                         + " | limits.publish.messagePerSecond | did you mean 'limits.publish.messagesPerSecond'?",
@@ -169,7 +169,7 @@ class WrongInputIT {
     void refusesAMistypedDryRun() throws Exception {
         refused(server.put("/tenants/acme?dryrun=true", "{}"), 400, "dryrun", "parameters are allow, dryRun");
         refused(server.put("/tenants/acme?dryRun=yes", "{}"), 400, "dryRun", "must be of type boolean");
-        refused(server.put("/tenants/acme?dryRun=%20true", "{}"), 400, "dryRun", "has blanks around its value");
+        refused(server.put("/tenants/acme?dryRun=%20true", "{}"), 400, "dryRun", "has spaces around its value");
     }
 
     @ParameterizedTest
@@ -179,7 +179,7 @@ class WrongInputIT {
                 + AdminServer.TOKEN + "\r\n\r\n";
         try (Socket socket = server.raw(request)) {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(answer).startsWith("HTTP/1.1 400").contains("a % that two hexadecimal digits do not follow");
+            assertThat(answer).startsWith("HTTP/1.1 400").contains("a % that is not followed by two hexadecimal digits");
         }
     }
 
@@ -193,7 +193,7 @@ class WrongInputIT {
         refused(server.get("/tenants/acme/groups/a/queues/b"), 404, "", "there is no tenant 'acme'");
         refused(server.put("/tenants/acme/groups/a", "{}"), 404, "", "there is no tenant 'acme'");
         refused(server.get("/plans/nope"), 404, "", "there is no plan 'nope'");
-        refused(server.post("/tenants/acme", "{}"), 405, "", "POST is not possible");
+        refused(server.post("/tenants/acme", "{}"), 405, "", "POST is not supported");
     }
 
     @Test

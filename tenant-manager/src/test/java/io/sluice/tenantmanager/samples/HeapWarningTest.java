@@ -43,7 +43,7 @@ class HeapWarningTest {
         HeapWarning found = warning().orElseThrow();
         assertThat(found.tenant()).isEqualTo("t1");
         assertThat(found.use()).isEqualTo(HeapUse.CLIENTS);
-        assertThat(found.detail()).contains("t1 holds 20.0 MB, mostly for subscriptions", "close connections");
+        assertThat(found.detail()).contains("t1 uses 20.0 MB, mostly for subscriptions", "close connections");
     }
 
     @Test

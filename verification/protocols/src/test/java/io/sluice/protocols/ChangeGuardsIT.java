@@ -92,7 +92,7 @@ class ChangeGuardsIT {
                             .all()
                             .get())
                     .hasCauseInstanceOf(PolicyViolationException.class)
-                    .hasMessageContaining("a local queue has this name");
+                    .hasMessageContaining("a temporary queue has this name");
             assertThatThrownBy(() -> producer.partitionsFor("orders"))
                     .isInstanceOf(org.apache.kafka.common.KafkaException.class);
         }

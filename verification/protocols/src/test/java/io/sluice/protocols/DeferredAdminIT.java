@@ -179,7 +179,7 @@ class DeferredAdminIT {
             Eventually.gets(() ->
                     tenant.publisher().defer("plain", Message.of(""), each).join());
         }
-        String warning = "has 2 scheduled or prepared messages; those without a key are dropped";
+        String warning = "has 2 scheduled or prepared messages; those without a message key are dropped";
         String state = JsonObject.of("form", "state").encode();
         assertThat(account.admin("PUT", plain + "?dryRun=true&force=true", state)
                         .encode())

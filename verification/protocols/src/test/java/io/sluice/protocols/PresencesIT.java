@@ -195,7 +195,7 @@ class PresencesIT {
             account.admin("DELETE", "/groups/g/local-queues/B", "");
             assertThat(owner.next(ConsumerClosed.class).code()).isEqualTo(ErrorCode.NOT_FOUND);
             assertThatThrownBy(() -> account.admin("DELETE", "/groups/g/local-queues/wills", ""))
-                    .hasMessageContaining("has no local queue 'wills'");
+                    .hasMessageContaining("has no temporary queue 'wills'");
             assertThatThrownBy(() -> account.admin("DELETE", "/groups/g/presences/till", ""))
                     .hasMessageContaining("not a client id");
         }

@@ -93,7 +93,7 @@ class TracingIT {
         assertThat(events(account, "small/trace?id=o-1", 1)).containsOnly("rejected");
         assertThat(events(account, "orders/trace?key=brief", 2)).containsExactly("published", "dropped");
         assertThatThrownBy(() -> account.admin("GET", QUEUES + "orders/trace", ""))
-                .hasMessageContaining("by its id or by its key");
+                .hasMessageContaining("by its id or by its message key");
         assertThatThrownBy(() -> account.admin("GET", QUEUES + "odrers/trace?id=1", ""))
                 .hasMessageContaining("no queue 'odrers'");
     }

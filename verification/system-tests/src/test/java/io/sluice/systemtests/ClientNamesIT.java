@@ -124,7 +124,7 @@ class ClientNamesIT {
             String exclusive = channel.queueDeclare().getQueue();
             assertThat(messages(shop, exclusive, "text=a").getInteger("status")).isEqualTo(403);
             assertThatThrownBy(() -> admin(shop, "GET", "/groups/amqp/queues/" + exclusive + "/messages?text=a", ""))
-                    .hasMessageContaining("are the tenant's");
+                    .hasMessageContaining("operators cannot search");
             JsonObject step = messages(shop, "a@b", "text=Needle");
             assertThat(step.getJsonArray("messages")).hasSize(1);
             assertThat(step.getInteger("examined")).isEqualTo(2);

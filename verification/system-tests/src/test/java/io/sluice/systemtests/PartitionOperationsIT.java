@@ -246,7 +246,7 @@ class PartitionOperationsIT {
         String policy = "{'name':'p','pattern':'^q','definition':{'max-length':2}}";
 
         assertThat(admin("POST", "/groups/g/policies?dryRun=true", policy).encode())
-                .contains("g~0/q: its new bound drops 1 of 3", "g~3/q: its new bound drops 1 of 3");
+                .contains("g~0/q: its new length limit drops 1 of 3", "g~3/q: its new length limit drops 1 of 3");
         admin("POST", "/groups/g/policies", policy);
         node.awaitHeld(shop.name(), "g/q", 8);
         assertThat(admin("GET", QUEUE, "").getJsonObject("policyOptions").getLong("maxMessages"))
@@ -365,7 +365,7 @@ class PartitionOperationsIT {
         assertThat(run("apply --prune --confine -f " + file)).contains("nothing to change");
         Files.writeString(file, exported.replace("partitions: 4", "partitions: 8"));
         assertThat(run("apply --dry-run -f " + file))
-                .contains("g/q: with 8 partitions in place of 4, about 50 % of the keys");
+                .contains("g/q: with 8 partitions in place of 4, about 50 % of the message keys");
         assertThat(run("apply -f " + file)).contains("--force");
         run("apply --force --keep-messages -f " + file);
         assertThat(List.of(depth("g/q"), depth("g~7/q"))).containsExactly(12L, 0L);

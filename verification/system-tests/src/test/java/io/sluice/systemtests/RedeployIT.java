@@ -105,7 +105,7 @@ class RedeployIT {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "1|{}|{'form':'state'}|messages without a key",
+                "1|{}|{'form':'state'}|messages without a message key",
                 "2|{}|{'form':'stream','maxMessages':2}|3 is over maxMessages=2",
                 "3|{'form':'topic','subscriptions':{'audit':'#'}}|{'form':'work'}|'audit' is deleted with 3 messages",
                 "4|{'form':'stream'}|{'form':'topic'}|history of about 3 messages",

@@ -151,7 +151,7 @@ class SafeChangesIT {
         assertThat(cli.apply(0, file.formatted(5), "--safe --dry-run")).contains("warning: " + cause);
         assertThat(cli.apply(1, file.formatted(5), "--safe"))
                 .contains(cause, "their order breaks")
-                .doesNotContain("local queue");
+                .doesNotContain("temporary queue");
         cli.apply(0, file.formatted(5), "--safe --dry-run --force");
     }
 

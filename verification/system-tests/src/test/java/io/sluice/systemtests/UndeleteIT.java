@@ -224,9 +224,9 @@ class UndeleteIT {
         admin("DELETE", QUEUE, "");
         shop.createQueue("g/q", "{\"maxMessages\":1,\"overflow\":\"drop-oldest\"}");
         shop.createQueue("g/amq.merging.mine", "{}");
-        assertThat(run("queue undelete g/q --merge --keep-messages")).contains("drops messages", "no room for 2 of 3");
+        assertThat(run("queue undelete g/q --merge --keep-messages")).contains("drops messages", "no capacity for 2 of 3");
         assertThat(admin("POST", QUEUE + "/undelete?merge=true", "").encode()).contains("each publish drops");
-        assertThat(run("queue undelete g/q --merge --dry-run")).contains("! g/q: has no room for 2 of 2");
+        assertThat(run("queue undelete g/q --merge --dry-run")).contains("! g/q: has no capacity for 2 of 2");
 
         String other = makeKey("other", "'manage:g/a*','consume:g/a*'");
         assertThat(runWith(other, "queue purge g/amq.merging.q --yes")).contains("needs the permission");
@@ -385,7 +385,7 @@ class UndeleteIT {
         assertThat(runWith(weak, "key undelete worker --replace")).contains("does not have itself");
         assertThat(runWith(weak, "key revoke wroker")).contains("does not have itself");
         makeKey("wroker", "'manage:keys'");
-        assertThat(runWith(weak, "key revoke wroker")).contains("stays kept");
+        assertThat(runWith(weak, "key revoke wroker")).contains("stays soft-deleted");
         assertThat(run("key list")).doesNotContain("wroker");
         assertThat(run("deleted list")).containsPattern("key +wroker");
         assertThat(run("key undelete worker")).contains("--replace");
@@ -401,7 +401,7 @@ class UndeleteIT {
         assertThat(run("deleted erase --yes " + id)).contains("erased worker");
         run("key revoke worker");
         admin("DELETE", "/keys/weak?keepMs=1", "");
-        assertThat(run("key undelete worker")).contains("no deleted key");
+        assertThat(run("key undelete worker")).contains("no deleted API key");
         Eventually.holds(() -> !admin("GET", "/deleted", "").encode().contains("weak"), () -> "it is still kept");
     }
 
@@ -485,7 +485,7 @@ class UndeleteIT {
             assertThatThrownBy(() -> admin("PUT", mail, "{}"))
                     .hasMessageContaining("loses deadLetterExchange=amq.fanout");
             assertThatThrownBy(() -> admin("PUT", mail, "{'form':'topic'}"))
-                    .hasMessageContaining("renames the local queue");
+                    .hasMessageContaining("renames the temporary queue");
 
             admin("PUT", mail + "?keepMessages=true", "{'deadLetterExchange':'amq.fanout'}");
             assertThat(publish(channel)).isEqualTo(2);
@@ -514,7 +514,7 @@ class UndeleteIT {
             channel.queueBind("a@host", "amq.direct", "m");
             publish(channel);
             assertThat(run("queue purge amqp/a@host --yes")).contains("the purge drops 1 message");
-            assertThat(run("local-queue delete amqp/a@host --keep 1d")).contains("cannot be kept");
+            assertThat(run("local-queue delete amqp/a@host --keep 1d")).contains("cannot have a grace period");
             publish(channel);
 
             assertThat(run("local-queue delete amqp/a@host --dry-run")).contains("1 message; to undo");

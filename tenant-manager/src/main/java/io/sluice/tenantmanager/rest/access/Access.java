@@ -109,7 +109,7 @@ public final class Access implements Handler<RoutingContext> {
             return new Found(Caller.OPERATOR, null, given);
         } else if (!bearer) {
             return unauthenticated("send Authorization: Bearer TOKEN with the admin token (SLUICE_ADMIN_TOKEN, or"
-                    + " DATA/admin.token), or as a tenant its name and key as user and password");
+                    + " DATA/admin.token), or as a tenant its name and API key as user and password");
         } else if (directory.isOutdated()) {
             return Found.of(Problem.unavailable(Directory.OUTDATED + ", or use the admin token"));
         }
@@ -127,7 +127,7 @@ public final class Access implements Handler<RoutingContext> {
                 given.isEmpty()
                         ? "the token in the Authorization header is empty: if it comes from a variable, that is not set"
                         : "the token in the Authorization header is not the admin token, nor that of an operator;"
-                                + " a tenant sends its name and key as user and password");
+                                + " a tenant sends its name and API key as user and password");
     }
 
     private Found tenant(String encoded) {
@@ -153,7 +153,7 @@ public final class Access implements Handler<RoutingContext> {
             case TENANT_SUSPENDED -> Problem.forbidden(refused.message());
             default ->
                 new Problem(
-                        401, ErrorCode.UNAUTHENTICATED.name(), "A valid token or key is needed", "", refused.message());
+                        401, ErrorCode.UNAUTHENTICATED.name(), "A valid token or API key is needed", "", refused.message());
         };
     }
 

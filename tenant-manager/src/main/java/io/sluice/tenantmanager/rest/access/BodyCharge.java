@@ -40,7 +40,7 @@ public final class BodyCharge implements Handler<RoutingContext> {
         TenantView tenant = directory.tenant(key.tenantId());
         Runnable giveBack = memory.take(key.tenantId(), tenant == null ? 1 : tenant.weight(), bytes);
         if (giveBack == null) {
-            Problem.unavailable("the node has no memory for this body now: send the request again")
+            Problem.unavailable("the tenant's share of this node's memory is too full for the request body: send the request again later")
                     .send(ctx);
         } else {
             ctx.addEndHandler(ended -> giveBack.run());

@@ -52,7 +52,7 @@ public enum OperationAccess {
         String needed = missing(key.permissions(), ctx.pathParam("group"), ctx.pathParam("queue"));
         return needed == null
                 ? null
-                : Problem.forbidden("key '" + key.keyName() + "' needs the permission " + needed + " for this");
+                : Problem.forbidden("API key '" + key.keyName() + "' needs the permission " + needed + " for this");
     }
 
     private @Nullable String missing(Permissions permissions, @Nullable String group, @Nullable String queue) {

@@ -53,7 +53,7 @@ public final class NodeHandlers {
         String log = logWithoutMajority(state.cluster(), nodes(false), node);
         if (!log.isEmpty()) {
             request.refuse(conflict(
-                    log + " would lose its majority: of its other replicas too few answer. Start those nodes first"));
+                    log + " would lose its majority, because too few of its other replicas respond. Start those nodes first"));
             return;
         }
         changes.run(request, new NodeCommand.RemoveNode(node, plan(planner -> planner.removing(node))), done -> view());
@@ -85,7 +85,7 @@ public final class NodeHandlers {
     /** Returns the reason why these nodes cannot take the replicas of another shard now, or an empty string. */
     String obstacleToShard(ClusterMap map, List<String> holders) {
         if (holders.stream().filter(nodes(true)::contains).count() <= holders.size() / 2) {
-            return "the shard would be held by " + holders + ", of which no majority answers: start those nodes first";
+            return "the shard's replicas would be on " + holders + ", but no majority of them responds: start those nodes first";
         }
         return holders.stream()
                 .filter(node -> map.heldBy(node) >= cluster.maxShards(node))
@@ -96,7 +96,7 @@ public final class NodeHandlers {
     }
 
     public static Problem conflict(String why) {
-        return new Problem(409, "CONFLICT", "It does not go with what exists", "", why);
+        return new Problem(409, "CONFLICT", "The request conflicts with the current state", "", why);
     }
 
     private JsonObject view() {

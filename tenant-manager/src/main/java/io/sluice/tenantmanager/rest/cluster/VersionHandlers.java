@@ -44,7 +44,7 @@ public final class VersionHandlers {
                         .onFailure(request::fail);
             } else {
                 request.refuse(NodeHandlers.conflict("the format version stays at " + inForce() + ", since "
-                        + String.join(", ", behind) + " did not answer or cannot read version " + FormatVersion.NEWEST
+                        + String.join(", ", behind) + " did not respond or cannot read version " + FormatVersion.NEWEST
                         + ": start this release on every node, then try again"));
             }
         });

@@ -37,7 +37,7 @@ public final class IdentityBodies {
             require(
                     !ProviderCalls.originOf(origin).isEmpty() && origin.matches("\\w+://[^/?#]+/?"),
                     "origins",
-                    "'" + origin + "' is no origin: write https://HOST or https://HOST:PORT; http is for loopback");
+                    "'" + origin + "' is not an origin: write https://HOST or https://HOST:PORT; http is for loopback");
         }
         SignInProvider signIn = providers.signIn();
         if (signIn != null) {

@@ -132,7 +132,7 @@ public final class IdentityHandlers {
                     if (found.keys().usable().isEmpty()) {
                         request.refuse(Problem.invalid(
                                 field,
-                                "the issuer needs a signing key of EC, or of RSA with 2048 to 4096 bits"
+                                "the issuer needs an EC signing key, or an RSA signing key with 2048 to 4096 bits"
                                         + (skipped.isEmpty() ? "" : ": " + String.join("; ", skipped))));
                         return;
                     }

@@ -40,9 +40,9 @@ public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
                         id != 0 ? kept.id() == id : living == null || kept.key().createdMs() <= living.createdMs())
                 .reduce((earlier, later) -> later)
                 .orElseThrow(() -> Declined.notFound((id == 0 && living != null
-                                ? "key " + name + " is valid, and no earlier one of that name"
-                                : "no deleted key " + name + (id == 0 ? "" : " with id " + id))
-                        + " is kept: `sluice deleted list` shows what is, and the audit log what ended"));
+                                ? "API key " + name + " is valid, and no earlier key of that name"
+                                : "no deleted API key " + name + (id == 0 ? "" : " with id " + id))
+                        + " can be undeleted: `sluice deleted list` shows the soft-deleted items, and the audit log shows the erased ones"));
     }
 
     public void erase(Request request, TenantRecord tenant, KeptKey kept) {

@@ -112,7 +112,7 @@ public final class KeyHandlers {
         request.body().getJsonArray("names").forEach(name -> RequestReader.unique(names, (String) name, "names"));
         JsonObject supplied = request.body().getJsonObject("secrets", new JsonObject());
         if (!names.containsAll(supplied.fieldNames())) {
-            throw Declined.invalid("secrets", "it has a name that 'names' lacks: list each device in 'names'");
+            throw Declined.invalid("secrets", "'secrets' has a device that is not in 'names': list each device in 'names'");
         }
         Map<String, String> hashes = new HashMap<>();
         Map<String, String> seeds = new HashMap<>();
@@ -218,7 +218,7 @@ public final class KeyHandlers {
         if (mustKeep || request.isTrue("keep")) {
             String needs = "needs format version " + FormatFeature.KEPT_KEYS.since();
             if (made) {
-                throw Declined.invalid("made", "it is for a stolen key, and final: leave out keep and keepMs");
+                throw Declined.invalid("made", "'made' is for a stolen API key, so the revocation is final: leave out keep and keepMs");
             } else if (state.has(FormatFeature.KEPT_KEYS)) {
                 long keepMs = request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
                 return new KeptKeyCommand.RetireKey(request.path("tenant"), request.path("key"), keepMs);
@@ -226,7 +226,7 @@ public final class KeyHandlers {
                 throw Declined.invalid(
                         "keepMs", needs + ": leave it out to revoke for good, or " + FormatVersion.REMEDY);
             }
-            request.warn("the revocation of key " + request.path("key") + " is final, since a grace period " + needs);
+            request.warn("the revocation of API key " + request.path("key") + " is final, since a grace period " + needs);
         }
         List<Long> spared = sparedIds(request);
         return spared.isEmpty()
@@ -262,7 +262,7 @@ public final class KeyHandlers {
                 || stronger.stream()
                         .anyMatch(kept -> !living.hasSecret(kept.key().secret().hash()))) {
             request.warn(
-                    "an earlier key " + name + " stays kept for undeletion, since it has permissions that yours lacks");
+                    "an earlier API key " + name + " stays soft-deleted, since it has permissions that yours lacks");
         }
         return spared;
     }

@@ -51,7 +51,7 @@ public final class SignInRoutes {
         SignInProvider provider = providers.signIn();
         JsonObject body = bodyOf(ctx);
         if (provider == null) {
-            Problem.notFound("no provider for sign-in is set: use a token or a key")
+            Problem.notFound("no provider for sign-in is set: use a token or an API key")
                     .send(ctx);
         } else if (!(body.getValue("redirect") instanceof String redirect)) {
             Problem.invalid("redirect", "send a JSON object with the console's address as redirect")

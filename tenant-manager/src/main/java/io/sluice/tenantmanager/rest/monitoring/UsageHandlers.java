@@ -58,7 +58,7 @@ public final class UsageHandlers {
         String caller = operator ? "" : request.path("tenant");
         if (open.merge(caller, 1, Integer::sum) > MAX_OPEN) {
             release(caller);
-            request.refuse(Problem.unavailable(MAX_OPEN + " reports of usage are under way; ask again after them"));
+            request.refuse(Problem.unavailable(MAX_OPEN + " usage reports are in progress: send the request again when they have ended"));
             return;
         }
         records.report(query, operator)
@@ -73,7 +73,7 @@ public final class UsageHandlers {
 
     private static void fail(Request request, Throwable failure) {
         if (failure instanceof UsageUnavailable) {
-            request.refuse(Problem.unavailable(failure.getMessage() + "; ask again shortly"));
+            request.refuse(Problem.unavailable(failure.getMessage() + "; send the request again shortly"));
         } else {
             request.fail(failure);
         }
@@ -94,7 +94,7 @@ public final class UsageHandlers {
             throw Declined.invalid(
                     "step",
                     "gives " + UsageReport.PAGE_RECORDS
-                            + " records or more: ask for less, or page with paged=true as `sluice usage` does");
+                            + " records or more: request a shorter period, or page with paged=true as `sluice usage` does");
         }
         if (report.nextHour() != 0) {
             request.ctx().response().putHeader("Sluice-Next-From", UsageViews.time(report.nextHour()));

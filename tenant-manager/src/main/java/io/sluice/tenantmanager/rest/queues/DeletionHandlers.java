@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 
 /** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
 public final class DeletionHandlers {
-    static final String NO_ROOM = "the nodes lack the disk space or the memory to keep it";
+    static final String NO_ROOM = "the nodes lack the disk space or the memory for a grace period";
 
     private final ControlService control;
     private final ControlState state;
@@ -88,7 +88,7 @@ public final class DeletionHandlers {
 
     static long keepMs(Request request) {
         if (request.isTrue("purge") && request.parameter("keepMs") != null) {
-            throw Declined.invalid("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
+            throw Declined.invalid("keepMs", "a purge has no grace period: give keepMs or purge, not both");
         }
         return request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
     }
@@ -102,7 +102,7 @@ public final class DeletionHandlers {
             if (request.parameter("keepMs") != null && !(command instanceof KeepingCommand)) {
                 request.refuse(Problem.of(Refused.conflict(
                         "keepMs",
-                        "it cannot be kept: a dry run without keepMs says why, and --purge deletes it for good")));
+                        "the deletion cannot have a grace period: a dry run without keepMs shows why, and --purge deletes it for good")));
                 return;
             }
             changes.run(request, command, done -> {
@@ -275,8 +275,8 @@ public final class DeletionHandlers {
                             : "no deleted "
                                     + (queue.isEmpty() ? "group " + group : "queue " + group + "/" + queue)
                                     + (id == 0 ? "" : " with id " + id)
-                                    + " is kept: `sluice deleted list` shows what"
-                                    + " is, and the audit log what was erased");
+                                    + " can be undeleted: `sluice deleted list` shows the soft-deleted"
+                                    + " items, and the audit log shows the erased ones");
         }
         return found.get();
     }
@@ -306,7 +306,7 @@ public final class DeletionHandlers {
         DeletedItem item = itemsOf(tenant).get(number);
         if (item == null) {
             request.refuse(
-                    Problem.notFound("nothing is kept under the id " + id + ": `sluice deleted list` shows the ids"));
+                    Problem.notFound("no soft-deleted item has the id " + id + ": `sluice deleted list` shows the ids"));
             return;
         }
         changes.run(

@@ -101,7 +101,7 @@ public final class GroupHandlers {
             return null;
         }
         return Problem.unavailable("the group stays in shard " + ShardNumbers.home(group.shard())
-                + ": the move was called off, and GET /v1/audit says why");
+                + ": the move was called off, and GET /v1/audit shows why");
     }
 
     public void listQueues(Request request) {

@@ -85,7 +85,7 @@ final class MergeRequest {
     void run(Supplier<DeletedItem> finder, Consumer<Request> plainly) {
         if (request.parameter("as") != null || request.isTrue("holdExpiry")) {
             throw Declined.invalid(
-                    "merge", "merged messages begin anew under the same name: leave out as and holdExpiry");
+                    "merge", "a merge keeps the queue's name, and its messages start anew: leave out as and holdExpiry");
         } else if (!state.has(FormatFeature.QUEUE_MERGES)) {
             throw Declined.invalid(
                     "merge",
@@ -185,8 +185,8 @@ final class MergeRequest {
         if (successor.isEmpty() && item != null) {
             plainly.accept(request);
         } else if (successor.isEmpty()) {
-            conflict(address(name) + " is gone, and the rest of its merge is in " + address(source)
-                    + ": make the queue again, and repeat this");
+            conflict(address(name) + " no longer exists, and the rest of its merge is in " + address(source)
+                    + ": recreate the queue, and repeat the request");
         } else if (successor.get().exclusive) {
             conflict("the new " + address(name) + " is exclusive, and ends with its client: use --as NAME");
         } else if (refused != null) {
@@ -199,7 +199,7 @@ final class MergeRequest {
                     + FormatVersion.REMEDY);
         } else if (id == 0 && isAmbiguous(tenant, item)) {
             conflict(address(name) + " was deleted more than once: choose with --id or ?id=, such as " + item.id()
-                    + " for the last kept one. `sluice deleted list` shows them");
+                    + " for the last deletion. `sluice deleted list` shows them");
         } else {
             begin(tenant, item);
         }
@@ -268,7 +268,7 @@ final class MergeRequest {
     }
 
     private void unfinished() {
-        request.refuse(Problem.unavailable("the merge has begun, but a shard did not answer: repeat this"
+        request.refuse(Problem.unavailable("the merge has begun, but a shard did not respond: repeat the request"
                 + (id == 0 ? "" : " with --id " + id + " or ?id=" + id) + " to finish it"));
     }
 

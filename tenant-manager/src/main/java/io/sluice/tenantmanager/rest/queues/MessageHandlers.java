@@ -81,7 +81,7 @@ public final class MessageHandlers {
         QueuePath at = DecisionHandlers.homeOf(state, request);
         DeferredPage.Cursor after = DeferredPage.Cursor.parse(request.parameter("after", ""));
         if (after == null) {
-            throw Declined.invalid("after", "must be the field next of the page before");
+            throw Declined.invalid("after", "must be the value of 'next' from the previous page");
         }
         int limit = request.intParameter("limit", DEFAULT_MESSAGES);
         QueueId queue = new QueueId(at.group().id(), at.queue().id());
@@ -103,7 +103,7 @@ public final class MessageHandlers {
         QueueRecord defined = group.queues().get(request.path("queue"));
         if (wish.isSearch && request.caller().isOperator()) {
             request.refuse(
-                    Problem.forbidden("keys, headers and bodies are the tenant's: search with a key that may consume"));
+                    Problem.forbidden("operators cannot search message keys, headers or bodies: use an API key that may consume"));
         } else if (defined != null) {
             peek(request, new QueuePath(tenant, group, defined, request.path("group")), wish);
         } else {
@@ -151,8 +151,8 @@ public final class MessageHandlers {
                     ErrorCode.THROTTLED.name(),
                     "Too many requests",
                     "",
-                    "somebody looks at messages of this tenant just now, or has used up deliver.messagesPerSecond or"
-                            + " deliver.bytesPerSecond with it: try again in a moment"));
+                    "another peek or search of this tenant is in progress, or has used up deliver.messagesPerSecond or"
+                            + " deliver.bytesPerSecond: try again in a moment"));
             return;
         }
         TenantView view = directory.tenant(tenantId);

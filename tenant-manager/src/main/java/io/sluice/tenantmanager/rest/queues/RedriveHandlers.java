@@ -89,7 +89,7 @@ public final class RedriveHandlers {
         String text = body.getString("where", "");
         String problem = Selector.problem(text, FormatFeature.SELECTORS.since());
         if (!text.isEmpty() && body.containsKey("positions")) {
-            problem = "positions name the messages already: leave one of the two out";
+            problem = "'where' cannot be combined with 'positions': leave one of them out";
         } else if (!text.isEmpty() && !state.has(FormatFeature.SELECTORS)) {
             problem = "needs format version 3: " + FormatVersion.REMEDY;
         }

@@ -105,7 +105,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
             return;
         } else if (found.stream().anyMatch(part -> part.nextId() == 0)) {
             // The deletion would skip that partition, since it deletes only subscriptions below the id.
-            request.refuse(Problem.unavailable("a partition of the queue is being made or moved: try again"));
+            request.refuse(Problem.unavailable("a partition of the queue is being created or moved: try again"));
             return;
         }
         KeptContents contents = durable.stream()
@@ -152,7 +152,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
     private void cannotKeep(Request request, ControlCommand.DropSubscription drop, String reason) {
         if (request.parameter("keepMs") != null) {
             request.refuse(Problem.of(Refused.conflict(
-                    "keepMs", "it cannot be kept, since " + reason + ": --purge deletes it for good")));
+                    "keepMs", "the deletion cannot have a grace period, since " + reason + ": --purge deletes it for good")));
         } else {
             request.warn("it cannot be undeleted, since " + reason);
             forGood(request, drop);
@@ -198,7 +198,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                         .thenComparingLong(DeletedItem::id))
                 .orElseThrow(() -> Declined.notFound("no deleted subscription '" + name + "' of queue " + group + "/"
                         + queue + (id == 0 ? "" : " with id " + id)
-                        + " is kept: `sluice deleted list` shows what is, and the audit log what was erased"));
+                        + " can be undeleted: `sluice deleted list` shows the soft-deleted items, and the audit log shows the erased ones"));
         String as = request.parameter("as", name);
         changes.run(
                 request,

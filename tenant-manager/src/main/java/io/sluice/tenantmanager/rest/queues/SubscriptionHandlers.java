@@ -114,7 +114,7 @@ public final class SubscriptionHandlers {
         if (at.queue().form() != GroupForm.STREAM) {
             throw Declined.invalid(
                     "to",
-                    "queue " + at.address() + " has form '" + at.queue().form()
+                    "queue " + at.address() + " has the queue type '" + at.queue().form()
                             + "': only a subscription of a stream can seek");
         }
         try {

@@ -57,7 +57,7 @@ public record TemporaryQueueDeletion(
             request.handle(forGood);
         } else {
             request.refuse(Problem.of(ControlResult.Refused.conflict(
-                    "keepMs", "this local queue cannot be kept: without keepMs or --keep, it is deleted for good")));
+                    "keepMs", "this temporary queue cannot have a grace period: without keepMs or --keep, it is deleted for good")));
         }
     }
 
@@ -114,7 +114,7 @@ public record TemporaryQueueDeletion(
                         : control.eraser()
                                 .hasCapacityFor(tenant, contents)
                                 .map(room ->
-                                        room ? Optional.empty() : Optional.of("the nodes lack the room to keep it")));
+                                        room ? Optional.empty() : Optional.of("the nodes lack the disk space or the memory for a grace period")));
     }
 
     /**
@@ -134,7 +134,7 @@ public record TemporaryQueueDeletion(
                                         "queue", request.path("group") + "/" + request.path("queue"), "deleted", true));
                     } else {
                         request.refuse(Problem.unavailable("the queue is not deleted yet, and may be a"
-                                + " defined one now: run `sluice queue delete`"));
+                                + " defined queue now: run `sluice queue delete`"));
                     }
                 });
     }

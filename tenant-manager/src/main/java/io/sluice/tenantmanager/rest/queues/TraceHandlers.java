@@ -31,7 +31,7 @@ public final class TraceHandlers {
         String id = request.parameter("id", "");
         String key = request.parameter("key", "");
         if (id.isEmpty() && key.isEmpty()) {
-            request.refuse(Problem.invalid("id", "name the message by its id or by its key"));
+            request.refuse(Problem.invalid("id", "name the message by its id or by its message key"));
             return;
         }
         TenantRecord tenant = request.tenant(state);
@@ -50,7 +50,7 @@ public final class TraceHandlers {
         String queue = request.path("queue");
         if (page.getJsonArray("events").isEmpty() && group.queues().get(queue) == null) {
             request.refuse(Problem.notFound("group '" + group.name() + "' defines no queue '" + queue
-                    + "', and no local queue of that name has such events"));
+                    + "', and no temporary queue of that name has such events"));
         } else {
             request.answer(200, () -> page);
         }

@@ -58,7 +58,7 @@ public record TransactionHandlers(ControlState state, ChangeResponder changes, D
         }
         Matcher parts = CURSOR.matcher(after);
         if (!parts.matches()) {
-            throw Declined.invalid("after", "must be the field next of the page before");
+            throw Declined.invalid("after", "must be the value of 'next' from the previous page");
         }
         return new ListPlace(
                 new TransactionPage.Cursor(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2))),

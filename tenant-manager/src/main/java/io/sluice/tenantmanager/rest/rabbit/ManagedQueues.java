@@ -160,7 +160,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
         Optional<QueueReports.Report> sum = PartitionStats.allOf(parts, found).map(PartitionSums::of);
         if (sum.isEmpty() && parts.size() > 1) {
             throw new Declined(Problem.unavailable("not all partitions of queue '"
-                    + parts.get(0).queue().name() + "' answered: send the request again"));
+                    + parts.get(0).queue().name() + "' responded: send the request again"));
         }
         return sum;
     }

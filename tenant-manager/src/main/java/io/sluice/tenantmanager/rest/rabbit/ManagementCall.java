@@ -23,7 +23,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         TenantRecord tenant = key == null ? null : state.tenant(key.tenant());
         if (key == null || tenant == null || tenant.id() != key.tenantId()) {
             throw new Declined(
-                    Problem.forbidden("this API shows one tenant: send its name and key as user and password"));
+                    Problem.forbidden("this API shows one tenant: send its name and API key as user and password"));
         }
         return new ManagementCall(request, tenant, state);
     }
@@ -35,7 +35,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         GroupRecord group = name == null ? null : tenant.groups().get(name);
         if (group == null || !group.ready() || group.holdsPartitions()) {
             throw Declined.notFound("there is no vhost '" + vhost + "': use %2F or TENANT%2FGROUP."
-                    + " The first AMQP login makes the group of a vhost");
+                    + " The first AMQP login creates the group of a vhost");
         }
         return group;
     }

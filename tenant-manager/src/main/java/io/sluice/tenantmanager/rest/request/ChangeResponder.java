@@ -117,8 +117,8 @@ public final class ChangeResponder {
             if (outcome.confirmed()) {
                 request.answer(200, told(view.apply(done), outcome).put("changes", Views.changes(done.changes())));
             } else {
-                request.refuse(Problem.unavailable("the change is on record, but a shard has yet to follow:"
-                        + " send the request again until it answers 200 or 404"));
+                request.refuse(Problem.unavailable("the change is logged, but a shard has not confirmed it yet:"
+                        + " send the request again until the response is 200 or 404"));
             }
         });
     }

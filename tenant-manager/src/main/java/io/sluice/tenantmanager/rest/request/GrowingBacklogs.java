@@ -82,7 +82,7 @@ public final class GrowingBacklogs {
             return "A subscription falls behind: give it more consumers, or delete it.";
         }
         if (stats.unacked() == 0) {
-            return "Its clients ask for too few of them: check their selectors, or add consumers.";
+            return "Its clients request too few messages: check their selectors, or add consumers.";
         }
         return outPerSecond == 0
                 ? "Its consumers ack nothing: check whether they hang."

@@ -112,7 +112,7 @@ public final class LimitRuleBodies {
         try {
             return Math.max(1, OffsetDateTime.parse(text).toInstant().toEpochMilli());
         } catch (DateTimeException | ArithmeticException e) {
-            throw Declined.invalid(field, "'" + text + "' is no time: write it as 2030-01-31T18:00:00Z");
+            throw Declined.invalid(field, "'" + text + "' is not a valid time: write it as 2030-01-31T18:00:00Z");
         }
     }
 }

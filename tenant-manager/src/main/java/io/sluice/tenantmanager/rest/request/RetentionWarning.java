@@ -39,8 +39,8 @@ final class RetentionWarning {
                 + (streams.size() > MAX_NAMED ? " and " + (streams.size() - MAX_NAMED) + " more" : "");
         return Optional.of(String.format(
                 Locale.ROOT,
-                "%s: the default maxMessages of %,d still holds, so messages may go before maxAgeMs;"
-                        + " set maxMessages to 0 to lift that bound",
+                "%s: the default maxMessages of %,d still applies, so messages may be dropped before maxAgeMs;"
+                        + " set maxMessages to 0 to remove that limit",
                 names,
                 FormRules.STREAM_MESSAGES));
     }

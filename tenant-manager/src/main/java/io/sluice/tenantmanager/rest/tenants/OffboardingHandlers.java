@@ -70,7 +70,7 @@ public final class OffboardingHandlers {
         boolean purge = request.isTrue("purge");
         boolean timed = request.parameter("keepMs") != null;
         if (purge && timed) {
-            throw Declined.invalid("keepMs", "a purge keeps nothing: give keepMs or purge, not both");
+            throw Declined.invalid("keepMs", "a purge has no grace period: give keepMs or purge, not both");
         }
         String name = request.path("tenant");
         TenantRecord known = state.tenant(name);
@@ -127,10 +127,10 @@ public final class OffboardingHandlers {
                 ? new RetireTenant(tenant.name(), keepMs, wanted.contents(), terms, purged ? forecast.reason() : null)
                 : new RetireTenant(tenant.name(), keepMs, wanted.contents());
         String warning = purged
-                ? "it has no messages and the nodes lack room, so it is purged at once and cannot be undeleted"
-                : "the nodes lack room, and now purge " + forecast.purges();
+                ? "the tenant has no messages and the nodes lack capacity, so it is purged at once and cannot be undeleted"
+                : "the nodes lack capacity, and now purge " + forecast.purges();
         if (request.dryRun() && !forecast.purges().isEmpty()) {
-            request.warn("the nodes lack room, and would purge " + forecast.purges());
+            request.warn("the nodes lack capacity, and would purge " + forecast.purges());
         }
         changes.run(request, command, done -> {
             JsonObject answer = deleted(tenant.name(), tenant, done);
@@ -139,10 +139,10 @@ public final class OffboardingHandlers {
     }
 
     private static String lackOfRoom(TenantRecord tenant, Forecast forecast) {
-        return "the nodes lack room to keep tenant '" + tenant.name() + "' for its grace period (" + forecast.reason()
-                + "), and never cut short a grace period that was chosen with --keep: make room with `sluice tenant"
+        return "the nodes lack the capacity to keep tenant '" + tenant.name() + "' for its grace period (" + forecast.reason()
+                + "), and never cut short a grace period that was chosen with --keep: free capacity with `sluice tenant"
                 + " purge` for a tenant that `sluice tenant deleted` lists, or with more disk space or SLUICE_HEAP; or"
-                + " export the tenant and delete it with --purge. The figures can be some seconds old, so retry before"
+                + " export the tenant and delete it with --purge. The statistics can be some seconds old, so retry before"
                 + " you purge";
     }
 

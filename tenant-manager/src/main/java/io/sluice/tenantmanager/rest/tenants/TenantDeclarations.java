@@ -129,8 +129,8 @@ final class TenantDeclarations {
                 throw Declined.invalid(
                         "keys[" + i + "].signing",
                         known == null
-                                ? "make a new signing key with POST …/keys, or with `sluice apply`"
-                                : "cannot change: revoke the key, or take another name");
+                                ? "create a new signing key with POST …/keys, or with `sluice apply`"
+                                : "cannot change: revoke the API key, or choose another name");
             }
         }
     }

@@ -186,11 +186,11 @@ public final class TenantHandlers {
             if (!TenantDeclarations.isExpiring(entry)) {
                 wanted.add(spec);
             } else if (tenant == null || known == null) {
-                request.warn("key " + spec.name() + " is not made, since it has 'expires': use POST …/keys");
+                request.warn("API key " + spec.name() + " is not created, since it has 'expires': use POST …/keys");
             } else {
                 if (!TenantDeclarations.repeatsExpiry(entry, known)) {
-                    request.warn("'expires' of key " + spec.name()
-                            + " is read-only, and was ignored: make another key with POST …/keys");
+                    request.warn("'expires' of API key " + spec.name()
+                            + " is read-only, and was ignored: create another API key with POST …/keys");
                 }
                 if (changes(tenant, spec)) {
                     wanted.add(spec);

@@ -36,7 +36,7 @@ public final class QueryCheck {
             if (!String.valueOf(ctx.queryParams().get(name))
                     .strip()
                     .equals(ctx.queryParams().get(name))) {
-                return Problem.invalid(name, "parameter '" + name + "' has blanks around its value");
+                return Problem.invalid(name, "parameter '" + name + "' has spaces around its value");
             }
         }
         return null;

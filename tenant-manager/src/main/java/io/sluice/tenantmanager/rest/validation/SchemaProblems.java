@@ -173,7 +173,7 @@ final class SchemaProblems {
         String name = at.substring(at.lastIndexOf('/') + 1);
         return Spelling.nearest(name, fields.beside(String.valueOf(error.getAbsoluteKeywordLocation())))
                 .map(known -> "did you mean '" + field.substring(0, field.length() - name.length()) + known + "'?")
-                .orElse("GET /v1/openapi.yaml tells which there are");
+                .orElse("GET /v1/openapi.yaml lists the fields");
     }
 
     private static Problem named(String field, String detail) {

@@ -49,7 +49,7 @@ public record DeferredDecisions(DataShards shards) {
     private static @Nullable String denied(Principal key, String group, String queue) {
         return key.permissions().mayPublish(group, queue) || key.permissions().mayManage(group, queue)
                 ? null
-                : "key '" + key.keyName() + "' needs the permission publish:" + group + "/" + queue + " or manage:"
+                : "API key '" + key.keyName() + "' needs the permission publish:" + group + "/" + queue + " or manage:"
                         + group + "/" + queue + " for this";
     }
 

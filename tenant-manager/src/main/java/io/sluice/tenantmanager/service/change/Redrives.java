@@ -89,7 +89,7 @@ public record Redrives(DataShards shards) {
         if (invalid == null && order.to() == null && order.positions().isEmpty() && servesOnlyStreams(from)) {
             invalid = from.invalid(
                     "to",
-                    from.address() + " has the dead letters of a stream, which takes none back:"
+                    from.address() + " has the dead letters of a stream, which cannot be redriven into it:"
                             + " name a work queue, or seek the subscription");
         }
         String where = order.to() == null ? "to where they came from" : "to " + order.to();
@@ -148,7 +148,7 @@ public record Redrives(DataShards shards) {
         String group = Partitions.home(from.group().name());
         return where.isAll() || key.permissions().mayConsume(group, from.queue().name())
                 ? null
-                : "a selector reads messages, so key '" + key.keyName() + "' needs the permission consume:" + group
+                : "a selector reads messages, so API key '" + key.keyName() + "' needs the permission consume:" + group
                         + "/" + from.queue().name() + " for it";
     }
 
@@ -171,7 +171,7 @@ public record Redrives(DataShards shards) {
                     "queue '" + to + "' is " + kind(target)
                             + (target.form() == GroupForm.TOPIC
                                     ? ": without 'to', each message goes back to the subscription in which it failed"
-                                    : ", which takes no dead letters back: name a work queue"));
+                                    : ", which cannot be the target of a redrive: name a work queue"));
         }
         return null;
     }
@@ -201,8 +201,8 @@ public record Redrives(DataShards shards) {
         return new PartitionStats(shards).all(from.parts()).compose(reports -> {
             RedriveStatus last = PartitionSums.of(reports).details().redrive();
             if (last != null && last.running()) {
-                String busy = from.address() + " is sending messages back, " + last.moved() + " of " + last.wanted()
-                        + " so far: stop that first";
+                String busy = from.address() + " has a redrive in progress, with " + last.moved() + " of " + last.wanted()
+                        + " messages moved so far: stop that redrive first";
                 return Future.succeededFuture(DirectResult.of(Refused.conflict("", busy)));
             }
             RedriveShares shares = new RedriveShares(

@@ -372,7 +372,7 @@ public final class ShardChanges {
     public ChangeOrder abortTransaction(TenantRecord tenant, GroupRecord home, String id, @Nullable String instance) {
         String quoted = TransactionReader.quote(id);
         DirectResult ended = DirectResult.of(Refused.notFound("transaction " + quoted + " of group '" + home.name()
-                + "' is unknown or has ended, or its instance is another: list the transactions again"));
+                + "' is unknown or has ended, or has another instance now: list the transactions again"));
         Function<TransactionPage.Row, Future<DirectResult>> abort = row -> {
             var command = new TransactCommand(TransactionStep.forceAbort(id, row.writer(), row.number()));
             return PartitionCalls.withTimeout(home, shards.tell(home.shard(), command.forGroup(tenant.id(), home.id())))
@@ -397,7 +397,7 @@ public final class ShardChanges {
 
     public ChangeOrder endSessionState(TenantRecord tenant, GroupRecord group, long sessionStateId) {
         return inGroup(
-                new Local(tenant, group, "presence", Long.toString(sessionStateId), "*"),
+                new Local(tenant, group, "presence", "session state", Long.toString(sessionStateId), "*"),
                 "delete",
                 new EndSessionStateCommand(sessionStateId).forGroup(tenant.id(), group.id()),
                 requester -> consequences.ofEndingSessionState(group, sessionStateId, requester));
@@ -405,7 +405,7 @@ public final class ShardChanges {
 
     public ChangeOrder deleteTemporary(TenantRecord tenant, GroupRecord group, String name) {
         return inGroup(
-                        new Local(tenant, group, "local queue", name, name),
+                        new Local(tenant, group, "local queue", "temporary queue", name, name),
                         "delete",
                         DeclareCommand.deletion(name).forGroup(tenant.id(), group.id()),
                         requester -> consequences.ofDeletingTemporary(group, name, requester))
@@ -414,7 +414,7 @@ public final class ShardChanges {
 
     public ChangeOrder purgeTemporary(TenantRecord tenant, GroupRecord group, String name) {
         return inGroup(
-                        new Local(tenant, group, "local queue", name, name),
+                        new Local(tenant, group, "local queue", "temporary queue", name, name),
                         "purge",
                         new PurgeQueueCommand(0, LocalQueueIds.of(group.id(), name), false)
                                 .forGroup(tenant.id(), group.id()),
@@ -426,15 +426,16 @@ public final class ShardChanges {
      * A temporary queue or a session state that a request changes.
      *
      * @param kind its kind, as the audit log names it
+     * @param noun its kind, as errors name it
      * @param managed the queue name for which an API key needs the permission to manage
      */
-    private record Local(TenantRecord tenant, GroupRecord group, String kind, String name, String managed) {}
+    private record Local(TenantRecord tenant, GroupRecord group, String kind, String noun, String name, String managed) {}
 
     private Direct inGroup(
             Local local, String verb, ShardCommand command, Function<Requester, Future<Forecast>> forecast) {
         GroupRecord group = local.group;
         DirectResult unknown = DirectResult.of(
-                Refused.notFound("group '" + group.name() + "' has no " + local.kind + " '" + local.name + "'"));
+                Refused.notFound("group '" + group.name() + "' has no " + local.noun + " '" + local.name + "'"));
         return new Direct(
                 new Note(verb + " " + local.kind, local.tenant.name() + ":" + group.name() + "/" + local.name, ""),
                 key -> ChangePermissions.deniedManage(key, group.name(), local.managed),

@@ -78,12 +78,12 @@ public record BacklogMergeCheck(
                     Reason.UNAVAILABLE,
                     "form",
                     "the shard of queue " + load.uncountedQueue + " does not respond, so it is unknown whether the"
-                            + " tenant has the heap for the new form: try again when the shard is available"));
+                            + " tenant has the heap for the new queue type: try again when the shard is available"));
         }
         return Optional.of(Refused.quota(
                 "form",
-                "backlog memory: the new form of queue " + load.queue + " merges the backlogs of its lanes or filters,"
-                        + " which takes about " + load.bytes / 1_000 + " kB of heap, but the tenant has room for "
+                "backlog memory: the new type of queue " + load.queue + " merges the backlogs of its lanes or filters,"
+                        + " which takes about " + load.bytes / 1_000 + " kB of heap, but the tenant has capacity for "
                         + Math.max(0, roomBytes) / 1_000
                         + " kB: consume or purge messages, or give the nodes more heap"));
     }

@@ -114,7 +114,7 @@ public final class DeclaredFilterCheck {
                             + (found.where().isEmpty() && queue.selector(name).isAll()
                                     ? ""
                                     : "' and the selector '" + found.where())
-                            + "', which cannot change: delete it first, or take another name");
+                            + "', which cannot change: delete it first, or choose another name");
         }
     }
 }

@@ -75,7 +75,7 @@ final class MatchChangeCheck {
     /** Returns the cause and the remedy if the subscription cannot change in the surveyed partition, or else "". */
     private static String obstacle(MatchChange change, MatchSurvey survey, long runs) {
         if (change.changesQueueType() && !survey.named().isEmpty()) {
-            return "the request also changes the queue's form: make the two changes one after the other";
+            return "the request also changes the queue type: make the two changes one after the other";
         }
         return runs > SubscriptionSurvey.MAX_RUNS
                 ? "it shares too many messages with other subscriptions of its filter: let it catch up, or change"

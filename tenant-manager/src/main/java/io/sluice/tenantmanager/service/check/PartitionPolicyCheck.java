@@ -79,7 +79,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                                 : !policy.over(own).equals(own))) {
                     return "policy '" + policy.name() + "' would change queue " + group.name() + "/" + name
                             + (inherits ? NO_EXCHANGE : NOT_YET)
-                            + ", or let the pattern pass over it, as ^(?!NAME$) does";
+                            + ", or exclude it from the pattern, as ^(?!NAME$) does";
                 }
             }
         }
@@ -140,7 +140,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
             PolicySpec older = returns ? null : policies.skippedOldPolicy(queue, queue.options());
             if (older != null && older.fitsPartitions(queue.options())) {
                 return "policy '" + older.name() + "' would change queue " + group.name() + "/" + queue.name()
-                        + ", but was put before format version 5, and so passes over queues with partitions:"
+                        + ", but was put before format version 5, and so skips queues with partitions:"
                         + " put the policy again first";
             }
         }

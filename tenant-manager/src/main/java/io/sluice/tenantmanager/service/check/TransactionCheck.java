@@ -95,7 +95,7 @@ public record TransactionCheck(ControlService control, DataShards shards) {
                         : refusal(
                                 "form",
                                 "stream " + home.name() + "/"
-                                        + streamOf.apply(row).orElseThrow() + " cannot change its form",
+                                        + streamOf.apply(row).orElseThrow() + " cannot change its queue type",
                                 row)))
                 .otherwise(failure -> requester.force() || streams.isEmpty()
                         ? Optional.empty()

@@ -185,6 +185,6 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
                         limit.label(),
                         "quota '" + limit.label() + "' of tenant '" + tenant.name() + "' is " + max + ", " + used
                                 + " are in use and the deleted " + item.describe() + " has " + more
-                                + ": make room, or ask the operator to undelete it"));
+                                + ": reduce the usage, or ask the operator to undelete it"));
     }
 }

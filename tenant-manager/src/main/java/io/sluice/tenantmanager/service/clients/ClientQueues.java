@@ -178,7 +178,7 @@ public final class ClientQueues implements QueueAdmin {
                 () -> changes.perform(order, requester, PerformOptions.UNREPORTED)
                         .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.confirmed()
                                 ? refused(
-                                        ErrorCode.UNAVAILABLE, "the change is not in force yet: send the request again")
+                                        ErrorCode.UNAVAILABLE, "the change is not effective yet: send the request again")
                                 : verdict(outcome.result())));
     }
 
@@ -220,7 +220,7 @@ public final class ClientQueues implements QueueAdmin {
                         .map(report -> report.details().stats())
                         .map(stats -> new Counts(Verdict.ADMITTED, stats.ready(), stats.delayed(), stats.unacked()))
                         .otherwise(
-                                silent -> none(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not answer"))));
+                                silent -> none(refused(ErrorCode.UNAVAILABLE, "queue " + queue + " did not respond"))));
     }
 
     @Override
@@ -268,7 +268,7 @@ public final class ClientQueues implements QueueAdmin {
                 none,
                 () -> consumerGroupsAfter(home, "", new ArrayList<>())
                         .otherwise(silent ->
-                                none.apply(refused(ErrorCode.UNAVAILABLE, "group " + group + " did not answer"))));
+                                none.apply(refused(ErrorCode.UNAVAILABLE, "group " + group + " did not respond"))));
     }
 
     private Future<ConsumerGroupList> consumerGroupsAfter(
@@ -309,7 +309,7 @@ public final class ClientQueues implements QueueAdmin {
                 () -> Surveys.withTimeout(question.get())
                         .map(page -> new Paged<>(Verdict.ADMITTED, page))
                         .otherwise(silent ->
-                                none.apply(refused(ErrorCode.UNAVAILABLE, "the group's shard did not answer"))));
+                                none.apply(refused(ErrorCode.UNAVAILABLE, "the group's shard did not respond"))));
     }
 
     private static Counts none(Verdict refused) {

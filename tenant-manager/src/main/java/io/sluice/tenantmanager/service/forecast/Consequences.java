@@ -215,7 +215,7 @@ public final class Consequences {
 
     private static Consequence uncounted(String group) {
         return Consequence.loss(
-                group + ": did not answer, so what the change drops there is not known", Consequence.UNCOUNTED);
+                group + ": did not respond, so what the change drops there is not known", Consequence.UNCOUNTED);
     }
 
     private List<ConsequenceQuery> aboutMoves(Done done, TenantRecord tenant) {

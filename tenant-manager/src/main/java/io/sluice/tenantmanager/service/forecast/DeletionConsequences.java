@@ -227,7 +227,7 @@ record DeletionConsequences(Surveys surveys) {
     }
 
     ConsequenceQuery ofSessionState(GroupRecord group, long sessionStateId) {
-        String subject = "presence " + group.name() + "/" + sessionStateId;
+        String subject = "session state " + group.name() + "/" + sessionStateId;
         Consequence offsets = Consequence.risk(subject + ": is a consumer group, which loses its committed offsets");
         return new ConsequenceQuery(
                 group,

@@ -52,8 +52,8 @@ public record Forecast(ControlResult result, List<Consequence> consequences, Lis
                 .findFirst()
                 .map(each -> Refused.conflict(
                         TEMPORARY_QUEUE_FIELD,
-                        "a local queue has this name, and would lose messages, options or clients:"
-                                + " take another name, or delete the local queue first"));
+                        "a temporary queue has this name, and would lose messages, options or clients:"
+                                + " choose another name, or delete the temporary queue first"));
     }
 
     private static Refused refusal(Consequence cause, boolean toKeepMessages) {

@@ -72,11 +72,11 @@ final class GrowthConsequences {
         }
         String subject = group.name() + "/" + topic.name() + ": ";
         if (options.get(QueueOption.OVERFLOW) == OverflowPolicy.REJECT) {
-            return List.of(Consequence.risk(subject + "for about 40 s, acks make no room in the new partitions,"
-                    + " so publishes are rejected at their bound; raise it first to hold 40 s of messages"));
+            return List.of(Consequence.risk(subject + "for about 40 s, acks free no capacity in the new partitions,"
+                    + " so publishes are rejected at their length limit; raise it first to fit 40 s of messages"));
         }
         return List.of(Consequence.note(
-                subject + "its bound may drop messages of a subscription with a filter sooner in the new partitions"));
+                subject + "its length limit may drop messages of a subscription with a filter sooner in the new partitions"));
     }
 
     private static boolean promisesOrder(QueueOptions options) {
@@ -95,13 +95,13 @@ final class GrowthConsequences {
                 .intValue();
         String order = subject + "with " + next.partitions() + " partitions in place of " + queue.partitions()
                 + ", about " + 100 * (next.partitions() - staying) / next.partitions()
-                + " % of the keys change their partition, and their order breaks once:"
+                + " % of the message keys change their partition, and their order breaks once:"
                 + " new messages can overtake older ones"
                 + (stream ? ", also in each replay" : " that still wait or are unacked");
         found.add(stream || promisesOrder(options) ? Consequence.risk(order) : Consequence.note(order));
         if (!options.get(QueueOption.DEDUPE_HEADER).isEmpty()) {
             found.add(Consequence.risk(
-                    subject + "a key that changes its partition can repeat an earlier message unnoticed"));
+                    subject + "a message key that changes its partition can repeat an earlier message unnoticed"));
         }
         if (options.get(QueueOption.KEEP_UNACKED)) {
             found.add(Consequence.note(subject + "its durable subscriptions are copied with their pause, and get all"
@@ -112,11 +112,11 @@ final class GrowthConsequences {
         }
         if (next.form() == GroupForm.TOPIC) {
             found.add(Consequence.note(subject + "its subscriptions get all messages of the new partitions,"
-                    + " which keep every message for about 40 s, within their bounds;"
-                    + " but the consumer of a subscription of a presence ends"));
+                    + " which keep every message for about 40 s, within their length limits;"
+                    + " but the consumer of a subscription of a session state ends"));
             found.add(Consequence.note(subject + "a subscription with a filter that enters a new partition after its"
-                    + " first message counts all messages there, in its lag and in the bounds"));
+                    + " first message counts all messages there, in its lag and in the length limits"));
         }
-        found.add(Consequence.note(subject + "bounds hold for each partition, and their number cannot fall again"));
+        found.add(Consequence.note(subject + "length limits apply to each partition, and the number of partitions cannot be reduced"));
     }
 }

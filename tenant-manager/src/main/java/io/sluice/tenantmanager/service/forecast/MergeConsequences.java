@@ -162,7 +162,7 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         if (waiting == 0) {
             return Optional.empty();
         }
-        String full = subject + "has no room for " + waiting + " of " + plural(source.messages, "merged message")
+        String full = subject + "has no capacity for " + waiting + " of " + plural(source.messages, "merged message")
                 + " yet, and stays full until all have arrived";
         if (target.options.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST) {
             boolean overfills = !surveys.state().has(FormatFeature.ROOM_FOR_DELAYED)

@@ -217,7 +217,7 @@ record OptionConsequences(Surveys surveys) {
      */
     private static Stream<Consequence> orphaned(GroupRecord group, QueueSurvey.Surveyed local, long results) {
         String what = address(group, local) + ": drops " + plural(results, "result")
-                + " that wait in other groups for the local queue of that name; consume it first";
+                + " that wait in other groups for the temporary queue of that name; consume it first";
         return results == 0
                 ? Stream.empty()
                 : Stream.of(Consequence.loss(what, results).needingForce());
@@ -226,7 +226,7 @@ record OptionConsequences(Surveys surveys) {
     private List<Consequence> replaced(
             GroupRecord group, QueueSurvey.Surveyed local, QueueOptions defined, boolean undeletes) {
         String subject = address(group, local) + ": ";
-        String held = "the local queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
+        String held = "the temporary queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
         QueueOptions own = local.ownOptions();
         if (undeletes
                 || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
@@ -234,13 +234,13 @@ record OptionConsequences(Surveys surveys) {
             boolean mayMerge = surveys.state().has(FormatFeature.QUEUE_MERGES)
                     && KeepingRules.refuseMerge(local.name(), defined, own) == null;
             String remedy = undeletes
-                    ? "--as keeps both" + (mayMerge ? ", and --merge makes one of them" : "")
-                    : "a definition takes it over only with the same form, keySyntax and orderBy"
+                    ? "--as keeps both" + (mayMerge ? ", and --merge combines them" : "")
+                    : "a definition takes it over only with the same queue type, keySyntax and orderBy"
                             + (surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
                                     ? ""
                                     : ", and from format 4 on");
             if (local.messages() > 0 && surveys.state().has(FormatFeature.GUARDED_CHANGES)) {
-                return List.of(Consequence.risk(subject + "renames the local queue of that name, with "
+                return List.of(Consequence.risk(subject + "renames the temporary queue of that name, with "
                         + plural(local.messages(), "message") + ", to " + QueueSurvey.replacedName(local.name())
                         + ", where they stay for 7 days; its bindings and consumers end; " + remedy));
             }
@@ -298,7 +298,7 @@ record OptionConsequences(Surveys surveys) {
         long count = Math.max(excess.expiring(), excess.overflowing());
         if (count > 0) {
             String cause =
-                    address(group, queue) + ": " + (count == excess.expiring() ? expiry(excess) : "its new bound");
+                    address(group, queue) + ": " + (count == excess.expiring() ? expiry(excess) : "its new length limit");
             // The count may include messages that are still in another queue or partition.
             String part = (excess.counted() ? "" : "up to ")
                     + (count > queue.messages()

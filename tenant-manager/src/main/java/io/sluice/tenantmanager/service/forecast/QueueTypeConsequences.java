@@ -93,12 +93,12 @@ final class QueueTypeConsequences {
                 loss(
                         deferred,
                         "has " + plural(deferred, "scheduled or prepared message")
-                                + "; those without a key are dropped when they are due or committed:"
+                                + "; those without a message key are dropped when they are due or committed:"
                                 + " list and decide them first");
             }
             // This applies even to an empty queue: its producers may fill it before the change arrives.
-            loss(held, "messages without a key, and all but the newest of each key, are dropped");
-            note("publishes without a key are rejected, and subscriptions with a selector are deleted");
+            loss(held, "messages without a message key, and all but the newest of each message key, are dropped");
+            note("publishes without a message key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
             releasedHistory(to);
         } else if (from == GroupForm.STATE && to == GroupForm.TOPIC) {

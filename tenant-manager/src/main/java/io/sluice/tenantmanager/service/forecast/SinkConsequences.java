@@ -66,7 +66,7 @@ record SinkConsequences(DataShards shards) {
                 if (changes && !names.isEmpty()) {
                     found.add(Consequence.risk(group.name() + "/" + queue.name()
                             + ": stops the running sinks or sources that keep their positions there (" + some(names)
-                            + "); keep its form 'state'"));
+                            + "); keep it a state queue"));
                 }
                 return running.addAll(names);
             });

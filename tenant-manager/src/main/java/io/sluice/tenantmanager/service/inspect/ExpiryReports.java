@@ -21,7 +21,7 @@ import java.util.function.Function;
 /** Builds an {@link ExpiryReport} from the responses of the data shards. Safe for any thread. */
 public final class ExpiryReports {
     public static final String NEEDS_FORMAT =
-            "holding expiry needs format " + FormatFeature.EXPIRY_HOLDS.since() + ": " + FormatVersion.REMEDY;
+            "an expiry hold needs format version " + FormatFeature.EXPIRY_HOLDS.since() + ": " + FormatVersion.REMEDY;
 
     private static final long WAIT_MS = 5_000;
 

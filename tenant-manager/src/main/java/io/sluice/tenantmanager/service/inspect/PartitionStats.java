@@ -43,7 +43,7 @@ public record PartitionStats(DataShards shards) {
     public Future<List<Report>> all(List<QueuePart> parts) {
         return known(parts)
                 .map(found -> allOf(parts, found)
-                        .orElseThrow(() -> new IllegalStateException("a shard does not know the queue")));
+                        .orElseThrow(() -> new IllegalStateException("a shard does not have the queue")));
     }
 
     /** Returns the parts' reports, or nothing if one is missing, since a sum of the others would be too low. */

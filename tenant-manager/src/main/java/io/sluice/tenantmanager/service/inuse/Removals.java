@@ -259,7 +259,7 @@ public final class Removals {
             return Optional.of(UseFinding.found(loss.item(), loss.subject(), UseFinding.lastUsed(used.idleMs())));
         } else if (!found.silent().isEmpty()) {
             String nodes = requester.key() == null ? "node " + String.join(", ", found.silent()) : "a node";
-            return Optional.of(UseFinding.unknown(loss.item(), loss.subject(), nodes + " did not answer"));
+            return Optional.of(UseFinding.unknown(loss.item(), loss.subject(), nodes + " did not respond"));
         }
         return found.recordedSinceMs() > Math.max(loss.createdMs(), nowMs - UsePage.WINDOW_MS)
                 ? Optional.of(

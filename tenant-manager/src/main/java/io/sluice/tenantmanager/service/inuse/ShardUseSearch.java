@@ -62,7 +62,7 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 return UseFinding.found(item, subject, part + plural(row.consumers(), "consumer"));
             }
             return row.idleMs() == UsePage.UNKNOWN
-                    ? UseFinding.unknown(item, subject, part + "not all use of the last hour is on record")
+                    ? UseFinding.unknown(item, subject, part + "not all use of the last hour is recorded")
                     : UseFinding.found(
                             item,
                             subject,
@@ -290,7 +290,7 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     }
 
     private static List<UseFinding> silent(Sought sought, GroupRecord group) {
-        return List.of(UseFinding.unknown(sought.item, sought.subject, "group '" + group.name() + "' did not answer"));
+        return List.of(UseFinding.unknown(sought.item, sought.subject, "group '" + group.name() + "' did not respond"));
     }
 
     private Future<List<UseFinding>> pages(Sought sought, GroupRecord group, UsePage.Query query) {

@@ -16,12 +16,12 @@ public final class ApiKeyAccess {
     /** Returns why the API key may not create or change an API key or login with these permissions, or null. */
     public static @Nullable String denied(Principal key, List<String> permissions) {
         if (!key.permissions().mayManageKeys()) {
-            return "key '" + key.keyName() + "' needs the permission manage:keys for this";
+            return "API key '" + key.keyName() + "' needs the permission manage:keys for this";
         }
         return permissions.stream()
                 .filter(permission -> !covers(key.permissions(), TopicRules.withoutFilter(permission)))
                 .findFirst()
-                .map(permission -> "key '" + key.keyName() + "' can't make or change a key that has " + permission
+                .map(permission -> "API key '" + key.keyName() + "' cannot create or change an API key that has " + permission
                         + ", which it does not have itself")
                 .orElse(null);
     }

@@ -267,14 +267,14 @@ public record ChangePermissions(ControlState state, boolean force) {
     }
 
     public static String operatorsOnly(Principal key) {
-        return "only the operator may do this, and key '" + key.keyName() + "' is a tenant's: send the admin token";
+        return "only the operator may do this, and API key '" + key.keyName() + "' belongs to a tenant: send the admin token";
     }
 
     /** Returns why the API key may not change that queue, or null. */
     public static @Nullable String deniedManage(Principal key, String group, String queue) {
         return key.permissions().mayManage(group, queue)
                 ? null
-                : "key '" + key.keyName() + "' needs the permission manage:" + Partitions.home(group) + "/" + queue
+                : "API key '" + key.keyName() + "' needs the permission manage:" + Partitions.home(group) + "/" + queue
                         + " for this";
     }
 

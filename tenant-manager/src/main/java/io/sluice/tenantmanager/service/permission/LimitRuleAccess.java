@@ -52,7 +52,7 @@ final class LimitRuleAccess {
     private static @Nullable String denied(Principal key, TenantRecord tenant, String scope) {
         String name = LimitScopes.name(scope);
         if (scope.equals(LimitScopes.TENANT)) {
-            return "only the operator sets limits of the whole tenant: name a group, queue or key";
+            return "only the operator sets limits of the whole tenant: name a group, queue or API key";
         } else if (scope.startsWith(LimitScopes.KEY)) {
             Key limited = tenant.keys().get(name);
             return ApiKeyAccess.denied(key, limited == null ? List.of() : limited.permissions());
@@ -71,6 +71,6 @@ final class LimitRuleAccess {
                 : Refused.invalid(
                         "limitRules",
                         rule.name() + ": " + wanted + " is over the tenant's " + max
-                                + ": take less, or ask the operator");
+                                + ": choose a lower value, or ask the operator");
     }
 }

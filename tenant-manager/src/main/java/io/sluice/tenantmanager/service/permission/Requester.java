@@ -55,8 +55,8 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
                 Reason.UNAVAILABLE,
                 "",
                 key == null
-                        ? "data shard " + group.shard() + ", which holds group '" + group.name() + "', did not answer ("
+                        ? "data shard " + group.shard() + ", which has group '" + group.name() + "', did not respond ("
                                 + failure.getMessage() + "): send the request again"
-                        : "group '" + group.name() + "' did not answer: send the request again");
+                        : "group '" + group.name() + "' did not respond: send the request again");
     }
 }

@@ -49,6 +49,6 @@ final class ShareAccess {
     }
 
     private static String lacks(Principal key, String permission) {
-        return "key '" + key.keyName() + "' needs the permission " + permission + " for this";
+        return "API key '" + key.keyName() + "' needs the permission " + permission + " for this";
     }
 }

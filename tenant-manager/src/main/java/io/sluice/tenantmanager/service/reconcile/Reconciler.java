@@ -251,7 +251,7 @@ public final class Reconciler implements AutoCloseable {
                                 Objects.requireNonNull(task.subscription()).forGroup(task.tenantId(), task.groupId()))
                         .mapEmpty();
             case DROP_IMPORT -> dropImport(task);
-            case MOVE_GROUP -> throw new IllegalArgumentException("a move has an answer");
+            case MOVE_GROUP -> throw new IllegalArgumentException("a move needs a response, so it must be sent by move()");
             case LEAVE_GROUP -> shards.leaveGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
             case FORGET_IMPORT ->
                 shards.forgetImport(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
@@ -304,7 +304,7 @@ public final class Reconciler implements AutoCloseable {
         }
         // The confirmation may or may not be logged. Tasks that stay open are confirmed again, without being sent to
         // the shards again.
-        LOG.warn("confirmation could not be logged and will be retried: {}", message(failure));
+        LOG.warn("the confirmation of shard tasks could not be logged and will be retried: {}", message(failure));
         done.addAll(confirming);
         confirming.clear();
         retryLater();

@@ -177,10 +177,10 @@ public final class SecretUpkeep implements AutoCloseable {
 
     private void perform(ControlCommand command, String what) {
         propose.apply(command)
-                .onSuccess(done -> LOG.info("key {}: {}", command.target(), what))
+                .onSuccess(done -> LOG.info("API key {}: {}", command.target(), what))
                 .onFailure(failure -> {
                     LOG.warn(
-                            "key {}: {} could not be done yet: {}",
+                            "API key {}: {} could not be done yet: {}",
                             command.target(),
                             command.action(),
                             failure.toString());

@@ -12,7 +12,7 @@ class BacklogMergeCheckTest {
 
         assertThat(BacklogMergeCheck.refusal(load, 5_000_000)).isEmpty();
         assertThat(BacklogMergeCheck.refusal(load, 4_000_000).orElseThrow().message())
-                .contains("g/a", "5000 kB", "room for 4000 kB", "consume or purge");
+                .contains("g/a", "5000 kB", "capacity for 4000 kB", "consume or purge");
     }
 
     @Test

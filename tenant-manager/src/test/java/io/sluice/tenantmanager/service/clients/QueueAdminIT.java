@@ -185,7 +185,7 @@ class QueueAdminIT {
                         .status())
                 .isEqualTo(201);
         admitted(queues.create(caller, PAID, NOTHING));
-        assertThat(server.post(path + "hidden/redrive", "{}").raw().body()).contains("takes none back");
+        assertThat(server.post(path + "hidden/redrive", "{}").raw().body()).contains("cannot be redriven into it");
         assertThat(server.shards.calls("redrive")).isEmpty();
         assertThat(server.post(path + "hidden/redrive", "{'to':'paid'}").status())
                 .isEqualTo(200);

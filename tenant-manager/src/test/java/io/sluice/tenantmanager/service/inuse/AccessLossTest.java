@@ -92,7 +92,7 @@ class AccessLossTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             g~2/q: a bound drops 1          | queue:t/g/q
-            g: did not answer               | group:t/g
+            g: did not respond              | group:t/g
             deleted queue g/q: is erased    | tenant:t
             """)
     void aConsequenceOfADefinitionBelongsToItsSubject(String what, String item) {
