@@ -424,7 +424,7 @@ public final class TenantManager implements AutoCloseable {
         List<Handler<RoutingContext>> beforeBody = List.of(
                 access, new OperationCharge(operations), new BodyCharge(memory, control.directory(), maxBodyBytes));
         BodyMemory pages = (tenantId, weight, bytes) -> pageMemory.take(tenantId, weight, bytes);
-        AdminRoutes.Figures figures = new AdminRoutes.Figures(
+        AdminRoutes.Services figures = new AdminRoutes.Services(
                 admission,
                 samples,
                 transfers,

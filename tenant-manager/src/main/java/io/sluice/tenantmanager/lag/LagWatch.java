@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  */
 public final class LagWatch implements AutoCloseable {
     private static final long PAUSE_MS = 5_000;
-    private static final long LONGEST_PAUSE_MS = 60_000;
+    private static final long MAX_PAUSE_MS = 60_000;
 
     /** The maximum number of series of one tenant, so that it cannot displace all others. */
-    private static final int MAX_OF_A_TENANT = 20;
+    private static final int MAX_SERIES_PER_TENANT = 20;
 
     private final Vertx vertx;
     private final ConsumerLags lags;
@@ -114,7 +114,7 @@ public final class LagWatch implements AutoCloseable {
         private Future<LagWalk.Result> walk(TenantRecord tenant) {
             long nowMs = TimeUnit.NANOSECONDS.toMillis(startNs);
             UncommittedPartitions.Pass pass = uncommitted.begin(tenant.name(), nowMs);
-            return new LagWalk(lags, tenant, MAX_OF_A_TENANT, silentShards)
+            return new LagWalk(lags, tenant, MAX_SERIES_PER_TENANT, silentShards)
                     .observedBy((home, group) -> stalls.compare(
                             tenant.name(), home, group, pass.waiting(home, group), pass.unassigned(home, group), nowMs))
                     .run()
@@ -129,11 +129,11 @@ public final class LagWatch implements AutoCloseable {
             if (next == null || max == 0 || !leads.getAsBoolean()) {
                 shown = found;
                 shownTransactions = transactions;
-                shownStalls = stalls.rows(MAX_OF_A_TENANT, max);
+                shownStalls = stalls.rows(MAX_SERIES_PER_TENANT, max);
                 uncommitted.retain(next == null ? lags.state().tenants().keySet() : Set.of());
                 // The pause grows with the duration of the round, so rounds are rarer with many tenants.
                 long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-                pause(Math.min(LONGEST_PAUSE_MS, PAUSE_MS + 10 * tookMs), stalls.nextRound());
+                pause(Math.min(MAX_PAUSE_MS, PAUSE_MS + 10 * tookMs), stalls.nextRound());
                 return;
             }
             Context context = vertx.getOrCreateContext();

@@ -21,7 +21,7 @@ public final class EventList {
     private static final String NAME = "events";
 
     /** Equal events that are less than this time apart are merged. */
-    private static final long TOGETHER_MS = 60_000;
+    private static final long MERGE_WINDOW_MS = 60_000;
 
     /**
      * The substitutes for kinds that nodes of format 3 lack. Such a node would fail its whole list for an unknown kind.
@@ -141,8 +141,8 @@ public final class EventList {
                 .toList()) {
             String what = event.kind() + event.tenant() + "/" + event.text();
             Integer place = places.get(what);
-            if (place != null && merged.get(place).beganMs() - event.lastMs() < TOGETHER_MS) {
-                merged.set(place, together(merged.get(place), event));
+            if (place != null && merged.get(place).beganMs() - event.lastMs() < MERGE_WINDOW_MS) {
+                merged.set(place, merge(merged.get(place), event));
             } else {
                 places.put(what, merged.size());
                 merged.add(event);
@@ -155,7 +155,7 @@ public final class EventList {
      * Merges two reports of one event. Counts of a tenant's event are added, since each node counts its own part. For
      * the cluster's events the maximum is taken, since each node counts all.
      */
-    private static Event together(Event one, Event other) {
+    private static Event merge(Event one, Event other) {
         return new Event(
                 one.kind(),
                 one.tenant(),

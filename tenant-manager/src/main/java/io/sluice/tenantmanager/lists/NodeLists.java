@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class NodeLists implements AutoCloseable {
     private static final String ADDRESS = "lists.";
-    private static final DeliveryOptions PATIENCE = new DeliveryOptions().setSendTimeout(2_000);
+    private static final DeliveryOptions REQUEST_OPTIONS = new DeliveryOptions().setSendTimeout(2_000);
 
     private final Vertx vertx;
     private final ClusterView cluster;
@@ -73,7 +73,7 @@ public final class NodeLists implements AutoCloseable {
 
     private Future<JsonArray> ask(String list, String node, JsonObject query) {
         return vertx.eventBus()
-                .<JsonArray>request(address(list, node), query, PATIENCE)
+                .<JsonArray>request(address(list, node), query, REQUEST_OPTIONS)
                 .map(Message::body);
     }
 

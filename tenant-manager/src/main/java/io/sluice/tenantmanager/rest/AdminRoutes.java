@@ -26,14 +26,14 @@ import io.sluice.tenantmanager.rest.identity.IdentityHandlers;
 import io.sluice.tenantmanager.rest.identity.KeyHandlers;
 import io.sluice.tenantmanager.rest.monitoring.ConnectionHandlers;
 import io.sluice.tenantmanager.rest.monitoring.EventHandlers;
-import io.sluice.tenantmanager.rest.monitoring.NowHandlers;
+import io.sluice.tenantmanager.rest.monitoring.OverviewHandlers;
 import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
 import io.sluice.tenantmanager.rest.queues.ConsumerGroupHandler;
 import io.sluice.tenantmanager.rest.queues.DecisionHandlers;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
-import io.sluice.tenantmanager.rest.queues.LocalsHandlers;
+import io.sluice.tenantmanager.rest.queues.ClientStateHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
 import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
@@ -92,7 +92,7 @@ public final class AdminRoutes {
     private AdminRoutes() {}
 
     /** The services that the handlers use, apart from the control shard. */
-    public record Figures(
+    public record Services(
             AdmissionControl admission,
             Samples samples,
             TenantTransfers transfers,
@@ -117,15 +117,15 @@ public final class AdminRoutes {
             AdminDescription description,
             TenantManagerEnvironment parts,
             ControlService control,
-            Figures figures,
+            Services services,
             List<Handler<RoutingContext>> beforeBody,
             AdminSettings settings) {
         Vertx vertx = parts.vertx();
         DataShards shards = parts.shards();
         ClusterView cluster = parts.cluster();
-        AdmissionControl admission = figures.admission();
-        ChangeResponder changes = new ChangeResponder(figures.changes());
-        TenantHandlers tenants = new TenantHandlers(control, changes, admission, figures.heap(), shards, cluster);
+        AdmissionControl admission = services.admission();
+        ChangeResponder changes = new ChangeResponder(services.changes());
+        TenantHandlers tenants = new TenantHandlers(control, changes, admission, services.heap(), shards, cluster);
         GroupHandlers groups = new GroupHandlers(control.state(), changes, shards);
         OperatorHandlers operator = new OperatorHandlers(control.state(), changes, cluster);
         Map<String, Consumer<Request>> handlers = new LinkedHashMap<>();
@@ -133,7 +133,7 @@ public final class AdminRoutes {
         addKeys(handlers, new KeyHandlers(control.state(), changes, control.secrets()));
         addGroups(handlers, groups);
         new RoutingHandlers(control.state(), changes, shards).addTo(handlers);
-        new MessageHandlers(vertx, control, admission, shards, figures.pages()).addTo(handlers);
+        new MessageHandlers(vertx, control, admission, shards, services.pages()).addTo(handlers);
         addShardState(handlers, control, changes, shards);
         RedriveArrivals arrivals = new RedriveArrivals(vertx, control.state(), shards);
         addRedrives(handlers, new RedriveHandlers(control.state(), changes, new Redrives(shards), arrivals));
@@ -143,19 +143,19 @@ public final class AdminRoutes {
                 handlers, operator, nodes, new PlacementHandlers(control.state(), changes, nodes, control::staleMs));
         handlers.put("revokeCertificate", new CertificateHandlers(control.state(), changes, cluster)::revoke);
         new RebalanceHandlers(control.state(), changes, cluster, shards).addTo(handlers);
-        VersionHandlers versions = new VersionHandlers(control.state(), changes, figures.versions());
+        VersionHandlers versions = new VersionHandlers(control.state(), changes, services.versions());
         handlers.put("getVersion", versions::show);
         handlers.put("raiseVersion", versions::raise);
-        addFigures(handlers, control.state(), figures, parts);
-        addConnections(handlers, new ConnectionHandlers(control.state(), changes, figures.connections()));
-        EventHandlers events = new EventHandlers(control.state(), figures.events());
+        addMonitoring(handlers, control.state(), services, parts);
+        addConnections(handlers, new ConnectionHandlers(control.state(), changes, services.connections()));
+        EventHandlers events = new EventHandlers(control.state(), services.events());
         handlers.put("listAllEvents", events::listAll);
         handlers.put("listEvents", events::list);
         handlers.put("listTenantAudit", new TenantAudit(control.state())::list);
-        new UsageHandlers(control, figures.usage()).addTo(handlers);
+        new UsageHandlers(control, services.usage()).addTo(handlers);
         new IdentityHandlers(control, changes).addTo(handlers);
-        new ShareHandlers(control.state(), changes, shards, figures.links()).addTo(handlers);
-        new BackupHandlers(control.state(), changes, figures.backups()).addTo(handlers);
+        new ShareHandlers(control.state(), changes, shards, services.links()).addTo(handlers);
+        new BackupHandlers(control.state(), changes, services.backups()).addTo(handlers);
         new EncryptionHandlers(control, changes, settings.secretBesideData()).addTo(handlers);
         Consumer<Request> age = request -> request.age(control.staleMs());
         handlers.replaceAll((operation, handler) -> age.andThen(handler));
@@ -176,39 +176,39 @@ public final class AdminRoutes {
         handlers.put("getUsage", tenants::usage);
     }
 
-    private static void addFigures(
+    private static void addMonitoring(
             Map<String, Consumer<Request>> handlers,
             ControlState state,
-            Figures figures,
+            Services services,
             TenantManagerEnvironment parts) {
-        QueueList queues = new QueueList(state, figures.admission(), parts.shards());
+        QueueList queues = new QueueList(state, services.admission(), parts.shards());
         handlers.put("listAllQueues", queues::list);
-        handlers.put("findRoute", new RouteHandler(state, figures.admission(), parts.shards())::route);
+        handlers.put("findRoute", new RouteHandler(state, services.admission(), parts.shards())::route);
         QueueInsights insights = new QueueInsights(state, parts.shards());
         handlers.put("getQueueHistory", insights::history);
         handlers.put("listQueueBindings", insights::bindings);
         handlers.put("searchQueues", queues::search);
         handlers.put(
                 "listConsumerGroups",
-                new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues, figures.groupMembers())
+                new ConsumerGroupHandler(new ConsumerLags(state, parts.shards()), queues, services.groupMembers())
                         ::list);
-        NowHandlers now =
-                new NowHandlers(state, figures.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
+        OverviewHandlers now =
+                new OverviewHandlers(state, services.samples(), parts.cluster(), new GrowingBacklogs(state, queues));
         handlers.put("listTenants", now::listTenants);
-        new TransferHandlers(state, figures.transfers()).addTo(handlers);
+        new TransferHandlers(state, services.transfers()).addTo(handlers);
         handlers.put(
                 "getHeap",
-                request -> figures.heap()
+                request -> services.heap()
                         .ofNodes()
                         .onSuccess(nodes -> request.answer(200, nodes))
                         .onFailure(request::fail));
         handlers.put(
                 "getTenantMetrics",
-                new TenantMetrics(state, figures.samples(), queues, parts.shards(), figures.links())::scrape);
+                new TenantMetrics(state, services.samples(), queues, parts.shards(), services.links())::scrape);
         handlers.put("getNow", now::now);
         handlers.put("getTenantNow", now::tenant);
         handlers.put("getHistory", now::history);
-        handlers.put("traceMessage", new TraceHandlers(state, figures.traces())::trace);
+        handlers.put("traceMessage", new TraceHandlers(state, services.traces())::trace);
     }
 
     private static void addKeys(Map<String, Consumer<Request>> handlers, KeyHandlers keys) {
@@ -335,13 +335,13 @@ public final class AdminRoutes {
             }
             route.setDoValidation(!operation.equals(TransferHandlers.IMPORT));
             QueryCheck query = new QueryCheck(route.getOperation());
-            Consumer<Request> tidy = new UnsetCollections(description.json(), route.getOperation())::removeFrom;
-            Consumer<Request> whole = tidy.andThen(handler);
+            Consumer<Request> removeNulls = new UnsetCollections(description.json(), route.getOperation())::removeFrom;
+            Consumer<Request> completeHandler = removeNulls.andThen(handler);
             OperationAccess access = OperationAccess.of(route.getOperation());
             RoleAccess role = RoleAccess.of(route.getOperation());
             route.addHandler(ctx -> refuseOr(ctx, role.check(new Request(ctx)), ctx::next))
                     .addHandler(ctx -> refuseOr(ctx, access.check(ctx), ctx::next))
-                    .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> new Request(ctx).handle(whole)));
+                    .addHandler(ctx -> refuseOr(ctx, query.check(ctx), () -> new Request(ctx).handle(completeHandler)));
         }
         return builder.createRouter();
     }
@@ -372,12 +372,12 @@ public final class AdminRoutes {
         new DecisionHandlers(state, changes, shards).addTo(handlers);
         new OffboardingHandlers(control, changes, shards).addTo(handlers);
         new DeletionHandlers(control, changes, shards).addTo(handlers);
-        LocalsHandlers locals = new LocalsHandlers(state, changes, shards);
-        handlers.put("listPresences", locals::listSessionStates);
-        handlers.put("deletePresence", locals::deleteSessionState);
-        handlers.put("listLocalQueues", locals::listQueues);
+        ClientStateHandlers clientState = new ClientStateHandlers(state, changes, shards);
+        handlers.put("listPresences", clientState::listSessionStates);
+        handlers.put("deletePresence", clientState::deleteSessionState);
+        handlers.put("listLocalQueues", clientState::listQueues);
         handlers.put(
-                "deleteLocalQueue", new TemporaryQueueDeletion(control, changes, shards, locals::deleteQueue)::delete);
-        handlers.put("purgeLocalQueue", locals::purgeQueue);
+                "deleteLocalQueue", new TemporaryQueueDeletion(control, changes, shards, clientState::deleteQueue)::delete);
+        handlers.put("purgeLocalQueue", clientState::purgeQueue);
     }
 }

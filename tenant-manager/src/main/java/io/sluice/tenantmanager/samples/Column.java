@@ -12,23 +12,23 @@ import java.util.function.ToDoubleFunction;
 public record Column(String name, ToDoubleFunction<TenantSample> value) {
     /** All columns, in the order of the values in a point of a history. */
     public static final List<Column> ALL = List.of(
-            of("published", Figure.PUBLISHED),
-            of("confirmed", Figure.CONFIRMED),
-            of("delivered", Figure.DELIVERED),
-            of("acked", Figure.ACKED),
-            of("bytesIn", Figure.BYTES_IN),
-            of("bytesOut", Figure.BYTES_OUT),
+            of("published", SampledMetric.PUBLISHED),
+            of("confirmed", SampledMetric.CONFIRMED),
+            of("delivered", SampledMetric.DELIVERED),
+            of("acked", SampledMetric.ACKED),
+            of("bytesIn", SampledMetric.BYTES_IN),
+            of("bytesOut", SampledMetric.BYTES_OUT),
             new Column("waiting", TenantSample::waiting),
-            of("unacked", Figure.UNACKED),
-            of("storageBytes", Figure.STORAGE_BYTES),
-            of("connections", Figure.CONNECTIONS),
-            new Column("heldBack", TenantSample::heldBackShare),
+            of("unacked", SampledMetric.UNACKED),
+            of("storageBytes", SampledMetric.STORAGE_BYTES),
+            of("connections", SampledMetric.CONNECTIONS),
+            new Column("heldBack", TenantSample::throttledShare),
             new Column("logWaitMs", TenantSample::logWaitMs));
 
     /** The columns that can be summed over tenants. */
     public static final List<Column> SUMMED = ALL.subList(0, ALL.size() - 2);
 
-    private static Column of(String name, Figure figure) {
-        return new Column(name, sample -> sample.get(figure));
+    private static Column of(String name, SampledMetric metric) {
+        return new Column(name, sample -> sample.get(metric));
     }
 }

@@ -21,10 +21,10 @@ final class Diagnosis {
     private static final double NOTICED_WAIT_MS = 10;
 
     /** If all tenants together write fewer bytes than this, they delay nobody, so a wait has another cause. */
-    private static final double MUCH_WRITTEN_PER_SECOND = 1e6;
+    private static final double BUSY_LOG_BYTES_PER_SECOND = 1e6;
 
     /** A tenant's wait is reported if it exceeds its usual wait by this factor. */
-    private static final double UNUSUAL = 3;
+    private static final double UNUSUAL_WAIT_FACTOR = 3;
 
     private static final double PERCENT = 100;
 
@@ -54,7 +54,7 @@ final class Diagnosis {
                         this::quarantined,
                         this::refused,
                         this::waits,
-                        this::heldBack,
+                        this::throttled,
                         this::expiryHeld,
                         this::consumerHung)
                 .map(Supplier::get)
@@ -68,8 +68,8 @@ final class Diagnosis {
         String name = tenants.get(0).tenant();
         return quarantined()
                 .or(this::refused)
-                .or(this::heldBack)
-                .or(this::heldByRule)
+                .or(this::throttled)
+                .or(this::throttledByRule)
                 .or(this::expiryHeld)
                 .or(this::consumerHung)
                 .orElseGet(() ->
@@ -121,7 +121,7 @@ final class Diagnosis {
     }
 
     private Optional<Finding> quarantined() {
-        return max(tenant -> tenant.get(Figure.QUARANTINED_GROUPS))
+        return max(tenant -> tenant.get(SampledMetric.QUARANTINED_GROUPS))
                 .map(tenant -> new Finding(
                         Kind.GROUP_QUARANTINED,
                         "A queue group of " + tenant.tenant() + " is stopped after an error in Sluice",
@@ -152,16 +152,16 @@ final class Diagnosis {
     /** Finds a tenant that waits unusually long for the log, although it writes less than an equal share. */
     private Optional<Finding> waits() {
         double written = tenants.stream()
-                .mapToDouble(tenant -> tenant.get(Figure.LOG_BYTES))
+                .mapToDouble(tenant -> tenant.get(SampledMetric.LOG_BYTES))
                 .sum();
         long writers = tenants.stream()
-                .filter(tenant -> tenant.get(Figure.LOG_BYTES) > 0)
+                .filter(tenant -> tenant.get(SampledMetric.LOG_BYTES) > 0)
                 .count();
-        Optional<TenantSample> cause = max(tenant -> tenant.get(Figure.LOG_BYTES));
-        return max(tenant -> tenant.get(Figure.LOG_BYTES) * writers < written ? tenant.logWaitMs() : 0)
+        Optional<TenantSample> cause = max(tenant -> tenant.get(SampledMetric.LOG_BYTES));
+        return max(tenant -> tenant.get(SampledMetric.LOG_BYTES) * writers < written ? tenant.logWaitMs() : 0)
                 .filter(tenant -> tenant.logWaitMs() > NOTICED_WAIT_MS
-                        && tenant.logWaitMs() > UNUSUAL * usualLogWaitMs.applyAsDouble(tenant.tenant()))
-                .flatMap(tenant -> cause.map(other -> written < MUCH_WRITTEN_PER_SECOND
+                        && tenant.logWaitMs() > UNUSUAL_WAIT_FACTOR * usualLogWaitMs.applyAsDouble(tenant.tenant()))
+                .flatMap(tenant -> cause.map(other -> written < BUSY_LOG_BYTES_PER_SECOND
                         ? slowLog(tenant)
                         : new Finding(
                                 Kind.TENANT_WAITS,
@@ -173,7 +173,7 @@ final class Diagnosis {
                                         tenant.logWaitMs(),
                                         usualLogWaitMs.applyAsDouble(tenant.tenant()),
                                         other.tenant(),
-                                        PERCENT * other.get(Figure.LOG_BYTES) / written),
+                                        PERCENT * other.get(SampledMetric.LOG_BYTES) / written),
                                 tenant.tenant(),
                                 other.tenant(),
                                 "")));
@@ -192,14 +192,14 @@ final class Diagnosis {
                         usualLogWaitMs.applyAsDouble(tenant.tenant())));
     }
 
-    private Optional<Finding> heldBack() {
+    private Optional<Finding> throttled() {
         String advice = nodes.size() > 1
                 ? "A higher limit would reduce the throttling, unless the events report that Hazelcast is slow."
                 : "A higher limit would reduce the throttling.";
-        return max(TenantSample::heldBackShare)
-                .filter(tenant -> tenant.heldBackShare() > TenantSample.NOTABLE_SHARE)
+        return max(TenantSample::throttledShare)
+                .filter(tenant -> tenant.throttledShare() > TenantSample.NOTABLE_SHARE)
                 .map(tenant -> {
-                    Map.Entry<LimitName, Double> limit = largest(tenant.heldBack());
+                    Map.Entry<LimitName, Double> limit = largest(tenant.throttled());
                     return new Finding(
                             Kind.TENANT_HELD_BACK,
                             tenant.tenant() + " is at its limit "
@@ -215,8 +215,8 @@ final class Diagnosis {
                 });
     }
 
-    private Optional<Finding> heldByRule() {
-        return max(tenant -> tenant.get(Figure.HELD_BY_RULES))
+    private Optional<Finding> throttledByRule() {
+        return max(tenant -> tenant.get(SampledMetric.THROTTLED_BY_RULES))
                 .map(tenant -> new Finding(
                         Kind.TENANT_HELD_BACK,
                         "A queue group, queue or API key of " + tenant.tenant() + " is at its limit",
@@ -227,7 +227,7 @@ final class Diagnosis {
     }
 
     private Optional<Finding> consumerHung() {
-        return max(tenant -> tenant.get(Figure.HUNG_QUEUES))
+        return max(tenant -> tenant.get(SampledMetric.HUNG_QUEUES))
                 .map(tenant -> new Finding(
                         Kind.CONSUMER_HUNG,
                         "A consumer of " + tenant.tenant() + " does not ack its messages",
@@ -239,7 +239,7 @@ final class Diagnosis {
     }
 
     private Optional<Finding> expiryHeld() {
-        return max(tenant -> tenant.get(Figure.EXPIRY_HOLDS))
+        return max(tenant -> tenant.get(SampledMetric.EXPIRY_HOLDS))
                 .map(tenant -> new Finding(
                         Kind.EXPIRY_HELD,
                         "Expiry is held in queues of " + tenant.tenant(),
@@ -255,10 +255,10 @@ final class Diagnosis {
         return Finding.of(Kind.FINE, "No tenant is throttled", up);
     }
 
-    private Optional<TenantSample> max(ToDoubleFunction<TenantSample> figure) {
+    private Optional<TenantSample> max(ToDoubleFunction<TenantSample> metric) {
         return tenants.stream()
-                .max(Comparator.comparingDouble(figure))
-                .filter(tenant -> figure.applyAsDouble(tenant) > 0);
+                .max(Comparator.comparingDouble(metric))
+                .filter(tenant -> metric.applyAsDouble(tenant) > 0);
     }
 
     private static Map.Entry<LimitName, Double> largest(Map<LimitName, Double> amounts) {

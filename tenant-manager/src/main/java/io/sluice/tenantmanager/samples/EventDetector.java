@@ -22,13 +22,13 @@ final class EventDetector {
     private static final Logger LOG = LoggerFactory.getLogger(EventDetector.class);
 
     /** The number of checks after the start that skip nodes and shards, because not all nodes may have reported yet. */
-    private static final int FIRST_LOOKS = 10;
+    private static final int STARTUP_CHECKS = 10;
 
     private final Events events;
     private final BiPredicate<String, String> waitedForGrid;
     private final Set<String> lost = new HashSet<>();
     private final Map<String, String> leaders = new HashMap<>();
-    private int looks;
+    private int checkCount;
 
     /**
      * @param waitedForGrid tests whether the throttling was caused by a slow Hazelcast, given the names of a tenant and
@@ -46,14 +46,14 @@ final class EventDetector {
      */
     void look(List<TenantSample> tenants, ClusterView cluster) {
         tenants.forEach(this::limits);
-        if (++looks > FIRST_LOOKS) {
+        if (++checkCount > STARTUP_CHECKS) {
             cluster.nodes().forEach(this::node);
             cluster.shards().forEach(this::shard);
         }
     }
 
     private void limits(TenantSample tenant) {
-        tenant.heldBack().forEach((limit, share) -> {
+        tenant.throttled().forEach((limit, share) -> {
             if (share > TenantSample.NOTABLE_SHARE) {
                 String text = waitedForGrid.test(tenant.tenant(), limit.label())
                         ? AdmissionControl.slowGridText("limit " + limit.label())
@@ -78,11 +78,11 @@ final class EventDetector {
         } else if (lost.remove(node.id())) {
             LOG.info("node {} responds again", node.id());
         }
-        for (String ailment : node.ailments()) {
+        for (String problem : node.ailments()) {
             // The node logs its health problems itself. A starting node has a separate event.
-            if (!ailment.equals(ClusterView.Node.NOT_SERVING)) {
+            if (!problem.equals(ClusterView.Node.NOT_SERVING)) {
                 events.happened(
-                        Kind.NODE_UNHEALTHY, node.id(), "Node " + node.id() + " is unhealthy: " + ailment + ".");
+                        Kind.NODE_UNHEALTHY, node.id(), "Node " + node.id() + " is unhealthy: " + problem + ".");
             }
         }
         if (node.diskShort()) {

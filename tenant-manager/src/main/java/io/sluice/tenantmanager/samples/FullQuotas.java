@@ -75,8 +75,8 @@ public final class FullQuotas {
             return Stream.empty();
         }
         Limits limits = state.effectiveLimits(tenant).toLimits();
-        long storedBytes = Math.round(sample.get(Figure.STORAGE_BYTES));
-        long unackedCount = Math.round(sample.get(Figure.UNACKED));
+        long storedBytes = Math.round(sample.get(SampledMetric.STORAGE_BYTES));
+        long unackedCount = Math.round(sample.get(SampledMetric.UNACKED));
         return Stream.of(
                 new Use(name, LimitName.STORAGE_BYTES, storedBytes, limits.storageBytes()),
                 new Use(name, LimitName.CONNECTIONS, sample.connections(), limits.connections()),

@@ -96,7 +96,7 @@ final class History {
     }
 
     private static double load(TenantSample sample) {
-        return 1 + sample.get(Figure.PUBLISHED) + sample.get(Figure.DELIVERED) + sample.refusedPerSecond();
+        return 1 + sample.get(SampledMetric.PUBLISHED) + sample.get(SampledMetric.DELIVERED) + sample.refusedPerSecond();
     }
 
     synchronized void forget(String tenant) {

@@ -47,20 +47,20 @@ final class NodeSampler {
     }
 
     private static long[] read(ToLongFunction<String> series) {
-        long[] values = new long[Figure.COUNT];
-        for (Figure figure : Figure.values()) {
-            values[figure.ordinal()] = series.applyAsLong(figure.series());
+        long[] values = new long[SampledMetric.COUNT];
+        for (SampledMetric metric : SampledMetric.values()) {
+            values[metric.ordinal()] = series.applyAsLong(metric.series());
         }
         return values;
     }
 
     /** Converts counters to rates. The counters of a tenant without earlier values have started at 0. */
     private static double[] rates(long @Nullable [] before, long[] now, double seconds) {
-        double[] rates = new double[Figure.COUNT];
-        for (Figure figure : Figure.values()) {
-            int i = figure.ordinal();
+        double[] rates = new double[SampledMetric.COUNT];
+        for (SampledMetric metric : SampledMetric.values()) {
+            int i = metric.ordinal();
             long since = before == null ? now[i] : now[i] - before[i];
-            rates[i] = figure.kind() == Figure.Kind.LEVEL ? now[i] : since / seconds;
+            rates[i] = metric.kind() == SampledMetric.Kind.LEVEL ? now[i] : since / seconds;
         }
         return rates;
     }

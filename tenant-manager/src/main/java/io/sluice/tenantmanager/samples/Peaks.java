@@ -32,13 +32,13 @@ final class Peaks {
 
     /** The first {@link #RATES} of these limits are rates. */
     private static final List<Map.Entry<LimitName, ToDoubleFunction<TenantSample>>> SAMPLED = List.of(
-            Map.entry(LimitName.PUBLISH_MESSAGES, sample -> sample.get(Figure.PUBLISHED)),
-            Map.entry(LimitName.DELIVER_MESSAGES, sample -> sample.get(Figure.DELIVERED)),
-            Map.entry(LimitName.PUBLISH_BYTES, sample -> sample.get(Figure.BYTES_IN)),
-            Map.entry(LimitName.DELIVER_BYTES, sample -> sample.get(Figure.BYTES_OUT)),
-            Map.entry(LimitName.CONNECTIONS, sample -> sample.get(Figure.CONNECTIONS)),
-            Map.entry(LimitName.STORAGE_BYTES, sample -> sample.get(Figure.STORAGE_BYTES)),
-            Map.entry(LimitName.UNACKED_MESSAGES, sample -> sample.get(Figure.UNACKED)));
+            Map.entry(LimitName.PUBLISH_MESSAGES, sample -> sample.get(SampledMetric.PUBLISHED)),
+            Map.entry(LimitName.DELIVER_MESSAGES, sample -> sample.get(SampledMetric.DELIVERED)),
+            Map.entry(LimitName.PUBLISH_BYTES, sample -> sample.get(SampledMetric.BYTES_IN)),
+            Map.entry(LimitName.DELIVER_BYTES, sample -> sample.get(SampledMetric.BYTES_OUT)),
+            Map.entry(LimitName.CONNECTIONS, sample -> sample.get(SampledMetric.CONNECTIONS)),
+            Map.entry(LimitName.STORAGE_BYTES, sample -> sample.get(SampledMetric.STORAGE_BYTES)),
+            Map.entry(LimitName.UNACKED_MESSAGES, sample -> sample.get(SampledMetric.UNACKED)));
 
     private static final int RATES = 4;
 
@@ -99,7 +99,7 @@ final class Peaks {
         raise(
                 track,
                 at + THROTTLED,
-                sample.get(Figure.HELD_BY_PUBLISH_MESSAGES) + sample.get(Figure.HELD_BY_PUBLISH_BYTES));
+                sample.get(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES) + sample.get(SampledMetric.THROTTLED_BY_PUBLISH_BYTES));
     }
 
     private static void raise(Track track, int index, double value) {

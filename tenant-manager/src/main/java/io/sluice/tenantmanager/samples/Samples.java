@@ -39,8 +39,8 @@ public final class Samples implements AutoCloseable {
     private final Vertx vertx;
     private final ClusterView cluster;
     private final NodeSampler sampler;
-    private final EventDetector watch;
-    private final SampleBoard board = new SampleBoard();
+    private final EventDetector detector;
+    private final ClusterSamples latest = new ClusterSamples();
     private final HeapWarnings heapWarnings = new HeapWarnings();
     private final Supplier<Optional<HeapWarning>> ownHeapWarning;
     private final History recent;
@@ -63,7 +63,7 @@ public final class Samples implements AutoCloseable {
         this.vertx = vertx;
         this.cluster = cluster;
         this.sampler = new NodeSampler(meters, System::nanoTime);
-        this.watch = new EventDetector(meters.events(), waitedForGrid);
+        this.detector = new EventDetector(meters.events(), waitedForGrid);
         this.recent = new History(RECENT_STEP_SECONDS, RECENT_STEPS, HISTORY_TENANTS);
         this.day = new History(DAY_STEP_SECONDS, DAY_STEPS, HISTORY_TENANTS);
         this.consumer = vertx.eventBus().consumer(ADDRESS + cluster.self(), this::received);
@@ -82,17 +82,17 @@ public final class Samples implements AutoCloseable {
 
     private boolean sample() {
         List<TenantSample> own = sampler.sample();
-        watch.look(own, cluster);
-        board.take(cluster.self(), own, System.nanoTime());
+        detector.look(own, cluster);
+        latest.take(cluster.self(), own, System.nanoTime());
         List<String> others = cluster.nodes().stream()
                 .filter(node -> node.alive() && !node.id().equals(cluster.self()))
                 .map(ClusterView.Node::id)
                 .toList();
         JsonObject message = HeapWarnings.addTo(
-                others.isEmpty() ? new JsonObject() : SampleWire.write(cluster.self(), own), ownHeapWarning.get());
+                others.isEmpty() ? new JsonObject() : SampleCodec.write(cluster.self(), own), ownHeapWarning.get());
         heapWarnings.take(cluster.self(), message);
         others.forEach(node -> vertx.eventBus().send(ADDRESS + node, message));
-        List<TenantSample> all = board.tenants(System.nanoTime());
+        List<TenantSample> all = latest.tenants(System.nanoTime());
         newest = new Newest(newest.number + 1, all);
         recent.add(all);
         day.add(all);
@@ -103,8 +103,8 @@ public final class Samples implements AutoCloseable {
 
     private void received(Message<JsonObject> message) {
         JsonObject sample = message.body();
-        board.take(SampleWire.node(sample), SampleWire.samples(sample), System.nanoTime());
-        heapWarnings.take(SampleWire.node(sample), sample);
+        latest.take(SampleCodec.node(sample), SampleCodec.samples(sample), System.nanoTime());
+        heapWarnings.take(SampleCodec.node(sample), sample);
     }
 
     /**
@@ -114,9 +114,9 @@ public final class Samples implements AutoCloseable {
      */
     public record Newest(long number, List<TenantSample> tenants) {}
 
-    /** @param taker receives the summed samples once a second, on a worker thread */
-    public void onSample(Consumer<List<TenantSample>> taker) {
-        listener = taker;
+    /** @param receiver receives the summed samples once a second, on a worker thread */
+    public void onSample(Consumer<List<TenantSample>> receiver) {
+        listener = receiver;
     }
 
     /** Returns the last samples of the active tenants, sorted by name. */
@@ -127,7 +127,7 @@ public final class Samples implements AutoCloseable {
     /** Returns one tenant's last sample. All its values are 0 while the tenant is inactive. */
     public TenantSample tenant(String name) {
         List<TenantSample> tenants = newest.tenants();
-        TenantSample quiet = new TenantSample(name, new double[Figure.COUNT]);
+        TenantSample quiet = new TenantSample(name, new double[SampledMetric.COUNT]);
         int place = Collections.binarySearch(tenants, quiet, Comparator.comparing(TenantSample::tenant));
         return place < 0 ? quiet : tenants.get(place);
     }

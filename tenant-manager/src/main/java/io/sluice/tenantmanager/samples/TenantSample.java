@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * One tenant's metrics at one moment, with counters as rates per second. The array is never modified after
  * construction.
  *
- * @param values the values, indexed by {@link Figure#ordinal()}
+ * @param values the values, indexed by {@link SampledMetric#ordinal()}
  */
 public record TenantSample(String tenant, double[] values) {
     /**
@@ -21,22 +21,22 @@ public record TenantSample(String tenant, double[] values) {
     static final double NOTABLE_SHARE = 0.05;
 
     private static final double MS_PER_SECOND = 1_000;
-    private static final List<Figure> HELD_BACK = Figure.aboutLimits(Figure.Kind.HELD_BACK_MS);
-    private static final List<Figure> REFUSED = Figure.aboutLimits(Figure.Kind.REFUSALS);
+    private static final List<SampledMetric> THROTTLED = SampledMetric.aboutLimits(SampledMetric.Kind.THROTTLED_MS);
+    private static final List<SampledMetric> REFUSED = SampledMetric.aboutLimits(SampledMetric.Kind.REFUSALS);
 
-    double get(Figure figure) {
-        return values[figure.ordinal()];
+    double get(SampledMetric metric) {
+        return values[metric.ordinal()];
     }
 
     /** Returns the tenant's gauges, by their names in {@code /metrics}. */
     public Map<String, Double> levels() {
-        return Stream.of(Figure.values())
-                .filter(figure -> figure.kind() == Figure.Kind.LEVEL)
-                .collect(Collectors.toMap(Figure::series, this::get));
+        return Stream.of(SampledMetric.values())
+                .filter(metric -> metric.kind() == SampledMetric.Kind.LEVEL)
+                .collect(Collectors.toMap(SampledMetric::series, this::get));
     }
 
     public long connections() {
-        return Math.round(get(Figure.CONNECTIONS));
+        return Math.round(get(SampledMetric.CONNECTIONS));
     }
 
     /**
@@ -44,24 +44,24 @@ public record TenantSample(String tenant, double[] values) {
      * streams only retain.
      */
     public double waiting() {
-        return get(Figure.BACKLOG) + get(Figure.DELAYED);
+        return get(SampledMetric.BACKLOG) + get(SampledMetric.DELAYED);
     }
 
     /**
      * Returns the share of the time, up to 1, for which each rate limit throttled the tenant. Limits that did not
      * throttle are missing.
      */
-    public Map<LimitName, Double> heldBack() {
-        Map<LimitName, Double> shares = above0(HELD_BACK);
+    public Map<LimitName, Double> throttled() {
+        Map<LimitName, Double> shares = above0(THROTTLED);
         shares.replaceAll((limit, ms) -> Math.min(1, ms / MS_PER_SECOND));
         return shares;
     }
 
     /** Returns the largest share of the time for which one rate limit throttled the tenant. */
-    public double heldBackShare() {
+    public double throttledShare() {
         double max = 0;
-        for (Figure figure : HELD_BACK) {
-            max = Math.max(max, get(figure));
+        for (SampledMetric metric : THROTTLED) {
+            max = Math.max(max, get(metric));
         }
         return Math.min(1, max / MS_PER_SECOND);
     }
@@ -74,17 +74,17 @@ public record TenantSample(String tenant, double[] values) {
     /** Returns the refusals per second for all quotas. */
     public double refusedPerSecond() {
         double sum = 0;
-        for (Figure figure : REFUSED) {
-            sum += get(figure);
+        for (SampledMetric metric : REFUSED) {
+            sum += get(metric);
         }
         return sum;
     }
 
-    private Map<LimitName, Double> above0(List<Figure> aboutLimits) {
+    private Map<LimitName, Double> above0(List<SampledMetric> aboutLimits) {
         Map<LimitName, Double> found = new EnumMap<>(LimitName.class);
-        for (Figure figure : aboutLimits) {
-            if (get(figure) > 0) {
-                found.put(Objects.requireNonNull(figure.limit()), get(figure));
+        for (SampledMetric metric : aboutLimits) {
+            if (get(metric) > 0) {
+                found.put(Objects.requireNonNull(metric.limit()), get(metric));
             }
         }
         return found;
@@ -92,22 +92,22 @@ public record TenantSample(String tenant, double[] values) {
 
     /** Returns how many more messages per second are confirmed than acked. */
     public double surplusPerSecond() {
-        return get(Figure.CONFIRMED) - get(Figure.ACKED);
+        return get(SampledMetric.CONFIRMED) - get(SampledMetric.ACKED);
     }
 
     public double bytesPerSecond() {
-        return get(Figure.BYTES_IN) + get(Figure.BYTES_OUT);
+        return get(SampledMetric.BYTES_IN) + get(SampledMetric.BYTES_OUT);
     }
 
     /** Returns the bytes per second that the tenant writes to the logs of all shards. */
     public double logBytesPerSecond() {
-        return get(Figure.LOG_BYTES);
+        return get(SampledMetric.LOG_BYTES);
     }
 
     /** Returns the mean time for which a command waited in the fair queue of the log. */
     public double logWaitMs() {
-        double commands = get(Figure.LOG_COMMANDS);
-        return commands == 0 ? 0 : get(Figure.LOG_WAIT_MS) / commands;
+        double commands = get(SampledMetric.LOG_COMMANDS);
+        return commands == 0 ? 0 : get(SampledMetric.LOG_WAIT_MS) / commands;
     }
 
     /** Returns whether any value is above 0. */

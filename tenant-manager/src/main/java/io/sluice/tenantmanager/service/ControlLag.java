@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 final class ControlLag {
     static final int MAX_S = 10;
 
-    private final ArrayDeque<Heard> recent = new ArrayDeque<>();
+    private final ArrayDeque<Observation> recent = new ArrayDeque<>();
     private long dueIndex;
 
-    private record Heard(long index, long atNs) {}
+    private record Observation(long index, long atNs) {}
 
     /**
      * Records the cluster's progress, and returns whether this node is too far behind.
@@ -23,7 +23,7 @@ final class ControlLag {
      * @param heardIndex the highest index that any node is known to have applied
      */
     boolean isOverdue(long ownIndex, long heardIndex, long nowNs) {
-        recent.add(new Heard(heardIndex, nowNs));
+        recent.add(new Observation(heardIndex, nowNs));
         while (nowNs - recent.element().atNs >= TimeUnit.SECONDS.toNanos(MAX_S)) {
             dueIndex = recent.remove().index;
         }

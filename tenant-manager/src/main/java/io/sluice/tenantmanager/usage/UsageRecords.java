@@ -119,7 +119,7 @@ public final class UsageRecords implements AutoCloseable {
         }
         for (TenantSample sample : samples) {
             TenantView tenant = control.directory().tenant(sample.tenant());
-            long heldBackMs = Math.round(sample.heldBackShare() * SAMPLE_MS);
+            long heldBackMs = Math.round(sample.throttledShare() * SAMPLE_MS);
             if (tenant != null && (sample.connections() > 0 || heldBackMs > 0)) {
                 tally.sampled(hour, tenant.tenantId(), tenant.name(), sample.connections(), heldBackMs);
             }

@@ -16,12 +16,12 @@ class DiagnosisTest {
     private static final ClusterView.Shard LED = new ClusterView.Shard("shard-0", "n1", List.of(), 0);
     private static final ClusterView.Shard LEADERLESS = new ClusterView.Shard("shard-1", "", List.of(), 0);
 
-    private static final TenantSample REFUSED = tenant("full", Map.of(Figure.REFUSED_FOR_STORAGE_BYTES, 12.0));
-    private static final TenantSample HELD = tenant("fast", Map.of(Figure.HELD_BY_PUBLISH_MESSAGES, 940.0));
+    private static final TenantSample REFUSED = tenant("full", Map.of(SampledMetric.REFUSED_FOR_STORAGE_BYTES, 12.0));
+    private static final TenantSample HELD = tenant("fast", Map.of(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES, 940.0));
     private static final TenantSample WAITS =
-            tenant("acme", Map.of(Figure.LOG_BYTES, 1e6, Figure.LOG_WAIT_MS, 380.0, Figure.LOG_COMMANDS, 10.0));
+            tenant("acme", Map.of(SampledMetric.LOG_BYTES, 1e6, SampledMetric.LOG_WAIT_MS, 380.0, SampledMetric.LOG_COMMANDS, 10.0));
     private static final TenantSample FLOODS =
-            tenant("noisy", Map.of(Figure.LOG_BYTES, 9e6, Figure.LOG_WAIT_MS, 900.0, Figure.LOG_COMMANDS, 10.0));
+            tenant("noisy", Map.of(SampledMetric.LOG_BYTES, 9e6, SampledMetric.LOG_WAIT_MS, 900.0, SampledMetric.LOG_COMMANDS, 10.0));
 
     @Test
     void theWorstComesFirst() {
@@ -30,23 +30,23 @@ class DiagnosisTest {
                 .isEqualTo(Kind.SHARD_WITHOUT_LEADER);
         assertThat(kind(List.of(UP, SILENT, FULL), List.of(LED), tenants)).isEqualTo(Kind.NODE_SILENT);
         assertThat(kind(List.of(UP, FULL), List.of(LED), tenants)).isEqualTo(Kind.DISK_SHORT);
-        TenantSample stopped = tenant("hit", Map.of(Figure.QUARANTINED_GROUPS, 1.0));
+        TenantSample stopped = tenant("hit", Map.of(SampledMetric.QUARANTINED_GROUPS, 1.0));
         assertThat(kind(List.of(UP), List.of(LED), List.of(REFUSED, stopped))).isEqualTo(Kind.GROUP_QUARANTINED);
         assertThat(kind(List.of(UP), List.of(LED), tenants)).isEqualTo(Kind.TENANT_REFUSED);
         assertThat(kind(List.of(UP), List.of(LED), List.of(HELD, WAITS, FLOODS)))
                 .isEqualTo(Kind.TENANT_WAITS);
         assertThat(kind(List.of(UP), List.of(LED), List.of(HELD, FLOODS))).isEqualTo(Kind.TENANT_HELD_BACK);
-        TenantSample hung = tenant("hung", Map.of(Figure.HUNG_QUEUES, 1.0));
+        TenantSample hung = tenant("hung", Map.of(SampledMetric.HUNG_QUEUES, 1.0));
         assertThat(kind(List.of(UP), List.of(LED), List.of(FLOODS, hung))).isEqualTo(Kind.CONSUMER_HUNG);
-        TenantSample restored = tenant("restored", Map.of(Figure.EXPIRY_HOLDS, 1.0));
+        TenantSample restored = tenant("restored", Map.of(SampledMetric.EXPIRY_HOLDS, 1.0));
         assertThat(kind(List.of(UP), List.of(LED), List.of(FLOODS, restored))).isEqualTo(Kind.EXPIRY_HELD);
         assertThat(kind(List.of(UP), List.of(LED), List.of(FLOODS))).isEqualTo(Kind.FINE);
     }
 
     @Test
     void oneTenantsHungConsumerHidesNoFindingOfTheOperator() {
-        TenantSample hung = tenant("hung", Map.of(Figure.HUNG_QUEUES, 1.0));
-        TenantSample restored = tenant("restored", Map.of(Figure.EXPIRY_HOLDS, 1.0));
+        TenantSample hung = tenant("hung", Map.of(SampledMetric.HUNG_QUEUES, 1.0));
+        TenantSample restored = tenant("restored", Map.of(SampledMetric.EXPIRY_HOLDS, 1.0));
         assertThat(kind(List.of(UP), List.of(LED), List.of(hung, restored))).isEqualTo(Kind.EXPIRY_HELD);
 
         Finding zoneRisk = Finding.of(Kind.ZONE_RISK, "title", "detail");
@@ -68,9 +68,9 @@ class DiagnosisTest {
 
     @Test
     void nobodyIsBlamedWhileNobodyWritesMuch() {
-        TenantSample small = tenant("noisy", Map.of(Figure.LOG_BYTES, 9e3, Figure.LOG_COMMANDS, 10.0));
+        TenantSample small = tenant("noisy", Map.of(SampledMetric.LOG_BYTES, 9e3, SampledMetric.LOG_COMMANDS, 10.0));
         TenantSample waits =
-                tenant("acme", Map.of(Figure.LOG_BYTES, 1e3, Figure.LOG_WAIT_MS, 380.0, Figure.LOG_COMMANDS, 10.0));
+                tenant("acme", Map.of(SampledMetric.LOG_BYTES, 1e3, SampledMetric.LOG_WAIT_MS, 380.0, SampledMetric.LOG_COMMANDS, 10.0));
         Finding finding = find(List.of(UP), List.of(LED), List.of(waits, small), 3);
         assertThat(finding.kind()).isEqualTo(Kind.LOG_SLOW);
         assertThat(finding.cause()).isEmpty();

@@ -38,7 +38,7 @@ class FullQuotasTest {
                 "acme", null, null, limits, null, List.of(), List.of(), true, 1, 1, null, null));
     }
 
-    private Optional<Finding> find(Map<Figure, Double> figures) {
+    private Optional<Finding> find(Map<SampledMetric, Double> figures) {
         return FullQuotas.find(state, List.of(SampledTenants.tenant("acme", figures)));
     }
 
@@ -52,10 +52,10 @@ class FullQuotasTest {
         "UNACKED_MESSAGES, UNACKED, 100, full",
         "UNACKED_MESSAGES, UNACKED, 99,"
     })
-    void reportsAQuotaThatIsUsedUpWithoutAnyRefusal(LimitName limit, Figure figure, double used, String level) {
+    void reportsAQuotaThatIsUsedUpWithoutAnyRefusal(LimitName limit, SampledMetric metric, double used, String level) {
         limit(limit, 100);
 
-        assertThat(find(Map.of(figure, used)).map(Finding::title))
+        assertThat(find(Map.of(metric, used)).map(Finding::title))
                 .isEqualTo(Optional.ofNullable(level).map(is -> "The quota " + limit.label() + " of acme is " + is));
     }
 
@@ -63,9 +63,9 @@ class FullQuotasTest {
     @CsvSource({"QUEUES", "GROUPS"})
     void reportsQueuesAndGroupsOnlyAboveTheirLimit(LimitName limit) {
         limit(limit, 2);
-        assertThat(find(Map.of(Figure.READY, 1.0))).isEmpty();
+        assertThat(find(Map.of(SampledMetric.READY, 1.0))).isEmpty();
         limit(limit, 1);
-        assertThat(find(Map.of(Figure.READY, 1.0)).orElseThrow().detail()).contains("uses 2 of 1");
+        assertThat(find(Map.of(SampledMetric.READY, 1.0)).orElseThrow().detail()).contains("uses 2 of 1");
     }
 
     @Test
@@ -73,7 +73,7 @@ class FullQuotasTest {
         limit(LimitName.CONNECTIONS, 10);
         limit(LimitName.STORAGE_BYTES, 100);
 
-        Map<Figure, Double> figures = Map.of(Figure.CONNECTIONS, 10.0, Figure.STORAGE_BYTES, 150.0);
+        Map<SampledMetric, Double> figures = Map.of(SampledMetric.CONNECTIONS, 10.0, SampledMetric.STORAGE_BYTES, 150.0);
         assertThat(find(figures).orElseThrow().limit()).isEqualTo("storageBytes");
     }
 }

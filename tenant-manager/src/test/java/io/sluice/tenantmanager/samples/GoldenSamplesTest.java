@@ -15,10 +15,10 @@ class GoldenSamplesTest {
         List<String> golden = Files.readAllLines(Path.of("src/test/resources/golden/samples-1.txt"));
         JsonObject message = new JsonObject(golden.get(1));
 
-        JsonObject written = SampleWire.write(SampleWire.node(message), SampleWire.samples(message));
+        JsonObject written = SampleCodec.write(SampleCodec.node(message), SampleCodec.samples(message));
 
-        assertThat(Figure.values())
-                .extracting(Figure::name)
+        assertThat(SampledMetric.values())
+                .extracting(SampledMetric::name)
                 .startsWith(golden.get(0).split(" ", -1));
         assertThat(written.encode().replace(",0.0", "")).isEqualTo(golden.get(1));
     }

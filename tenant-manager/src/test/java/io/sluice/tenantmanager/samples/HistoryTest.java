@@ -13,14 +13,14 @@ class HistoryTest {
     @Test
     void aPointIsTheAverageOfItsStepAndOldOnesGoFirst() {
         for (int second = 0; second < 10; second++) {
-            history.add(List.of(tenant("acme", Map.of(Figure.PUBLISHED, (double) second))));
+            history.add(List.of(tenant("acme", Map.of(SampledMetric.PUBLISHED, (double) second))));
         }
         assertThat(published("acme")).containsExactly(4.5f, 6.5f, 8.5f);
     }
 
     @Test
     void aStepWithoutActivityIsZero() {
-        history.add(List.of(tenant("acme", Map.of(Figure.PUBLISHED, 4.0))));
+        history.add(List.of(tenant("acme", Map.of(SampledMetric.PUBLISHED, 4.0))));
         for (int second = 1; second < 6; second++) {
             history.add(List.of());
         }
@@ -41,9 +41,9 @@ class HistoryTest {
 
     @Test
     void aBusyTenantReplacesOneThatIsOnlyConnected() {
-        TenantSample connected = tenant("b", Map.of(Figure.CONNECTIONS, 1.0));
+        TenantSample connected = tenant("b", Map.of(SampledMetric.CONNECTIONS, 1.0));
         history.add(List.of(active("a"), connected));
-        history.add(List.of(active("a"), connected, tenant("noisy", Map.of(Figure.PUBLISHED, 100.0))));
+        history.add(List.of(active("a"), connected, tenant("noisy", Map.of(SampledMetric.PUBLISHED, 100.0))));
         assertThat(published("noisy")).containsExactly(50f);
         assertThat(history.points("b")).isEmpty();
     }
@@ -57,7 +57,7 @@ class HistoryTest {
     }
 
     private static TenantSample active(String name) {
-        return tenant(name, Map.of(Figure.PUBLISHED, 1.0));
+        return tenant(name, Map.of(SampledMetric.PUBLISHED, 1.0));
     }
 
     private List<Float> published(String tenant) {

@@ -23,12 +23,12 @@ class NodeSamplerTest {
         acme.counter("throttled.ms", "", "limit", "publish.messagesPerSecond").add(500);
         nowNs.addAndGet(2_000_000_000L);
         TenantSample first = sampler.sample().get(0);
-        assertThat(first.get(Figure.PUBLISHED)).isEqualTo(50);
+        assertThat(first.get(SampledMetric.PUBLISHED)).isEqualTo(50);
         assertThat(first.waiting()).isEqualTo(40);
-        assertThat(first.heldBack()).containsEntry(LimitName.PUBLISH_MESSAGES, 0.25);
+        assertThat(first.throttled()).containsEntry(LimitName.PUBLISH_MESSAGES, 0.25);
         nowNs.addAndGet(1_000_000_000L);
         TenantSample second = sampler.sample().get(0);
-        assertThat(second.get(Figure.PUBLISHED)).isZero();
+        assertThat(second.get(SampledMetric.PUBLISHED)).isZero();
         assertThat(second.waiting()).isEqualTo(40);
     }
 

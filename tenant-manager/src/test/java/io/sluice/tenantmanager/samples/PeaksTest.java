@@ -10,9 +10,9 @@ class PeaksTest {
     private final Peaks peaks = new Peaks();
 
     private void publish(int seconds, int perSecond) {
-        double[] values = new double[Figure.COUNT];
-        values[Figure.PUBLISHED.ordinal()] = perSecond;
-        values[Figure.BYTES_IN.ordinal()] = 200 * perSecond;
+        double[] values = new double[SampledMetric.COUNT];
+        values[SampledMetric.PUBLISHED.ordinal()] = perSecond;
+        values[SampledMetric.BYTES_IN.ordinal()] = 200 * perSecond;
         for (int i = 0; i < seconds; i++) {
             peaks.add(List.of(new TenantSample("acme", values)));
         }
@@ -36,9 +36,9 @@ class PeaksTest {
     @Test
     void bytesThatAreCountedBeforeTheirMessagesDoNotRaiseTheSize() {
         for (int[] second : new int[][] {{1, 1_000_000}, {4_999, 0}}) {
-            double[] values = new double[Figure.COUNT];
-            values[Figure.PUBLISHED.ordinal()] = second[0];
-            values[Figure.BYTES_IN.ordinal()] = second[1];
+            double[] values = new double[SampledMetric.COUNT];
+            values[SampledMetric.PUBLISHED.ordinal()] = second[0];
+            values[SampledMetric.BYTES_IN.ordinal()] = second[1];
             peaks.add(List.of(new TenantSample("acme", values)));
         }
         Peak peak = peaks.of("acme", 0, 0);

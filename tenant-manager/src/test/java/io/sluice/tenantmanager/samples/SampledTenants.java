@@ -7,9 +7,9 @@ import java.util.Map;
 final class SampledTenants {
     private SampledTenants() {}
 
-    static TenantSample tenant(String name, Map<Figure, Double> figures) {
-        double[] values = new double[Figure.COUNT];
-        new EnumMap<>(figures).forEach((figure, value) -> values[figure.ordinal()] = value);
+    static TenantSample tenant(String name, Map<SampledMetric, Double> figures) {
+        double[] values = new double[SampledMetric.COUNT];
+        new EnumMap<>(figures).forEach((metric, value) -> values[metric.ordinal()] = value);
         return new TenantSample(name, values);
     }
 }

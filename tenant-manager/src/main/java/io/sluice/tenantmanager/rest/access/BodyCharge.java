@@ -38,12 +38,12 @@ public final class BodyCharge implements Handler<RoutingContext> {
             return;
         }
         TenantView tenant = directory.tenant(key.tenantId());
-        Runnable giveBack = memory.take(key.tenantId(), tenant == null ? 1 : tenant.weight(), bytes);
-        if (giveBack == null) {
+        Runnable release = memory.take(key.tenantId(), tenant == null ? 1 : tenant.weight(), bytes);
+        if (release == null) {
             Problem.unavailable("the tenant's share of this node's memory is too full for the request body: send the request again later")
                     .send(ctx);
         } else {
-            ctx.addEndHandler(ended -> giveBack.run());
+            ctx.addEndHandler(ended -> release.run());
             ctx.next();
         }
     }

@@ -43,7 +43,7 @@ public final class VersionHandlers {
                         .onSuccess(after -> raised(request, after))
                         .onFailure(request::fail);
             } else {
-                request.refuse(NodeHandlers.conflict("the format version stays at " + inForce() + ", since "
+                request.refuse(NodeHandlers.conflict("the format version stays at " + effectiveVersion() + ", since "
                         + String.join(", ", behind) + " did not respond or cannot read version " + FormatVersion.NEWEST
                         + ": start this release on every node, then try again"));
             }
@@ -76,13 +76,13 @@ public final class VersionHandlers {
                 .orElseGet(JsonObject::new);
     }
 
-    private int inForce() {
+    private int effectiveVersion() {
         return Math.max(1, state.cluster().version());
     }
 
     private JsonObject view(Answer nodes) {
         return new JsonObject()
-                .put("inForce", inForce())
+                .put("inForce", effectiveVersion())
                 .put("newest", FormatVersion.NEWEST)
                 .put(
                         "nodes",

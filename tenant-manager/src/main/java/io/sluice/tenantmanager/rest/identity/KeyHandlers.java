@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Handles the requests that list, create, rotate and revoke a tenant's API keys and device keys. */
 public final class KeyHandlers {
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
-    private static final int LARGEST_PAGE = 1_000;
+    private static final int MAX_PAGE_SIZE = 1_000;
 
     private final ControlState state;
     private final ChangeResponder changes;
@@ -100,7 +100,7 @@ public final class KeyHandlers {
         tenant.keyTable()
                 .after(request.ctx().request().getParam("after", ""))
                 .filter(key -> key.isOfDevice() && key.name().startsWith(prefix))
-                .limit(LARGEST_PAGE + 1)
+                .limit(MAX_PAGE_SIZE + 1)
                 .forEach(key -> ahead.put(key.name(), key));
         request.answer(200, Pages.byName(request, "keys", ahead, Views::key));
     }
@@ -207,7 +207,7 @@ public final class KeyHandlers {
             KeptKey kept = before == null
                     ? null
                     : state.offboarding().keys().of(before.id()).get(done.index());
-            return kept == null ? answer : answer.put("kept", KeptKeyHandlers.view(kept));
+            return kept == null ? answer : answer.put("kept", DeletedKeyHandlers.view(kept));
         });
     }
 
@@ -256,11 +256,11 @@ public final class KeyHandlers {
                         .isEmpty()) {
             return List.of();
         }
-        Key living = tenant.keys().get(name);
+        Key current = tenant.keys().get(name);
         // A soft-deleted key that has the revoked secret is erased regardless, so it causes no warning.
-        if (living == null
+        if (current == null
                 || stronger.stream()
-                        .anyMatch(kept -> !living.hasSecret(kept.key().secret().hash()))) {
+                        .anyMatch(kept -> !current.hasSecret(kept.key().secret().hash()))) {
             request.warn(
                     "an earlier API key " + name + " stays soft-deleted, since it has permissions that yours lacks");
         }

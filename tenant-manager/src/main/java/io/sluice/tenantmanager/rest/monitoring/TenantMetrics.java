@@ -43,7 +43,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
     private static final long SHARD_TIMEOUT_MS = 3_000;
 
     /** Maps the name of each series to its field in a row of the queue list. */
-    private static final Map<String, String> OF_QUEUES = Map.of(
+    private static final Map<String, String> QUEUE_SERIES = Map.of(
             "queue_in_total",
             "in",
             "queue_out_total",
@@ -65,7 +65,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
             "queue_dead_lettered_total",
             "deadLettered");
 
-    private record OfKafka(List<LagSeries> lags, TransactionSeries transactions) {}
+    private record KafkaSeries(List<LagSeries> lags, TransactionSeries transactions) {}
 
     public void scrape(Request request) {
         TenantRecord tenant = request.tenant(state);
@@ -87,7 +87,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
     private Future<Map<String, List<SubscriptionStats>>> subscriptions(
             Request request, Map<QueuePath, JsonObject> rows) {
         List<QueuePath> topics = rows.entrySet().stream()
-                .filter(row -> row.getKey().queue().form() != GroupForm.WORK && hasFigures(row.getValue()))
+                .filter(row -> row.getKey().queue().form() != GroupForm.WORK && hasStatistics(row.getValue()))
                 .map(Map.Entry::getKey)
                 .limit(MAX_TOPICS)
                 .toList();
@@ -109,10 +109,10 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
      * Collects the lags of consumer groups and the open transactions. It skips shards that have returned no statistics,
      * since waiting for them again would let the scrape time out.
      */
-    private Future<OfKafka> ofKafka(Request request, TenantRecord tenant, Map<QueuePath, JsonObject> rows) {
+    private Future<KafkaSeries> ofKafka(Request request, TenantRecord tenant, Map<QueuePath, JsonObject> rows) {
         Set<Integer> silent = new HashSet<>();
         rows.forEach((at, row) -> {
-            if (!hasFigures(row) && at.queue().ready()) {
+            if (!hasStatistics(row) && at.queue().ready()) {
                 silent.add(at.group().shard());
             }
         });
@@ -120,19 +120,19 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
                 .run()
                 .onSuccess(walked -> queues.charge(request.caller(), walked.cost() + TransactionSeries.cost(tenant)))
                 .compose(walked -> TransactionSeries.collect(new TransactionReader(state, shards), tenant, silent)
-                        .map(transactions -> new OfKafka(walked.series(), transactions)));
+                        .map(transactions -> new KafkaSeries(walked.series(), transactions)));
     }
 
     private Buffer text(
             TenantRecord tenant,
             Collection<JsonObject> rows,
             Map<String, List<SubscriptionStats>> named,
-            OfKafka kafka,
+            KafkaSeries kafka,
             LinkSeries linked) {
         PrometheusText text = new PrometheusText(tenant.name());
         TenantSample now = samples.tenant(tenant.name());
         now.levels().forEach((series, value) -> text.add(series.substring("sluice_".length()), value));
-        now.heldBack().forEach((limit, share) -> text.add("throttled_ratio", share, "limit", limit.label()));
+        now.throttled().forEach((limit, share) -> text.add("throttled_ratio", share, "limit", limit.label()));
         now.refused().forEach((limit, rate) -> text.add("refused_per_second", rate, "limit", limit.label()));
         state.effectiveLimits(tenant).amounts().forEach((limit, amount) -> {
             if (!amount.unlimited()) {
@@ -168,7 +168,7 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         }
     }
 
-    private static boolean hasFigures(JsonObject row) {
+    private static boolean hasStatistics(JsonObject row) {
         return row.containsKey("depth");
     }
 
@@ -176,11 +176,11 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         String queue = row.getString("queue");
         String form = row.getString("form");
         text.add(
-                "queue_up", hasFigures(row) ? 1 : 0, "queue", queue, "form", form, "alias", row.getString("alias", ""));
-        if (!hasFigures(row)) {
+                "queue_up", hasStatistics(row) ? 1 : 0, "queue", queue, "form", form, "alias", row.getString("alias", ""));
+        if (!hasStatistics(row)) {
             return;
         }
-        OF_QUEUES.forEach((series, field) -> text.add(series, row.getLong(field), "queue", queue));
+        QUEUE_SERIES.forEach((series, field) -> text.add(series, row.getLong(field), "queue", queue));
         text.add("queue_only_delays", row.getLong(QueueDetails.ONLY_DELAYS), "queue", queue);
         row.getJsonObject("dropped")
                 .forEach(each -> text.add(

@@ -19,7 +19,7 @@ import io.sluice.tenantmanager.control.tenants.KeptKey;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
 import io.sluice.tenantmanager.control.tenants.PurgeReceipt;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
-import io.sluice.tenantmanager.rest.identity.KeptKeyHandlers;
+import io.sluice.tenantmanager.rest.identity.DeletedKeyHandlers;
 import io.sluice.tenantmanager.rest.request.ChangeResponder;
 import io.sluice.tenantmanager.rest.request.Declined;
 import io.sluice.tenantmanager.rest.request.Pages;
@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 
 /** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
 public final class DeletionHandlers {
-    static final String NO_ROOM = "the nodes lack the disk space or the memory for a grace period";
+    static final String NO_CAPACITY = "the nodes lack the disk space or the memory for a grace period";
 
     private final ControlService control;
     private final ControlState state;
@@ -58,8 +58,8 @@ public final class DeletionHandlers {
     private final DataShards shards;
     private final Surveys surveys;
     private final ExpiryReports expiry;
-    private final ExpiryChanges holds;
-    private final KeptKeyHandlers keys;
+    private final ExpiryChanges expiryChanges;
+    private final DeletedKeyHandlers keys;
 
     public DeletionHandlers(ControlService control, ChangeResponder changes, DataShards shards) {
         this.control = control;
@@ -68,8 +68,8 @@ public final class DeletionHandlers {
         this.shards = shards;
         this.surveys = new Surveys(state, shards);
         this.expiry = new ExpiryReports(shards, state);
-        this.holds = new ExpiryChanges(state, shards);
-        this.keys = new KeptKeyHandlers(state, changes);
+        this.expiryChanges = new ExpiryChanges(state, shards);
+        this.keys = new DeletedKeyHandlers(state, changes);
     }
 
     /** Adds the handlers. In the methods that they call, an empty queue name stands for the whole group. */
@@ -152,7 +152,7 @@ public final class DeletionHandlers {
                     ? forGood.apply("the group is quarantined")
                     : control.eraser()
                             .hasCapacityFor(tenant, contents)
-                            .compose(room -> room ? Future.succeededFuture(counted) : forGood.apply(NO_ROOM));
+                            .compose(room -> room ? Future.succeededFuture(counted) : forGood.apply(NO_CAPACITY));
         });
     }
 
@@ -202,7 +202,7 @@ public final class DeletionHandlers {
                 item.isGroup() ? "" : request.parameter("as", queue),
                 state.has(FormatFeature.QUEUE_ROLES) ? false : null);
         if (!request.isTrue("holdExpiry") || request.dryRun()) {
-            bringBack(request, tenant, item, command);
+            runUndeletion(request, tenant, item, command);
             return;
         }
         // A dry run comes first, so that expiry is paused only if the undeletion is allowed.
@@ -214,13 +214,13 @@ public final class DeletionHandlers {
                     } else {
                         changes.then(
                                 request,
-                                holds.holdDeleted(tenant, item, command.target()),
-                                held -> bringBack(request, tenant, item, command));
+                                expiryChanges.holdDeleted(tenant, item, command.target()),
+                                held -> runUndeletion(request, tenant, item, command));
                     }
                 });
     }
 
-    private void bringBack(
+    private void runUndeletion(
             Request request, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem command) {
         expiry.report(ExpiryReports.Scope.of(tenant, item)).onSuccess(report -> {
             long expired =
@@ -229,7 +229,7 @@ public final class DeletionHandlers {
                 request.warn(expired + " messages have expired, and leave their queues without --hold-expiry");
             }
             if (!item.isGroup() && !command.queue().equals(item.queue())) {
-                request.warn(boundAgain(item, command.queue()));
+                request.warn(rebindWarning(item, command.queue()));
             }
             changes.run(
                     request,
@@ -240,7 +240,7 @@ public final class DeletionHandlers {
         });
     }
 
-    private String boundAgain(DeletedItem item, String name) {
+    private String rebindWarning(DeletedItem item, String name) {
         boolean mayMerge = state.has(FormatFeature.QUEUE_MERGES)
                 && item.queueIn(item.home()).form() == GroupForm.WORK;
         return name + " is bound again as " + item.queue() + " was. If a new " + item.queue()
@@ -290,7 +290,7 @@ public final class DeletionHandlers {
                 .keys()
                 .of(tenant.id())
                 .forEach((id, key) ->
-                        newestFirst.put(Long.toString(Long.MAX_VALUE - id), () -> KeptKeyHandlers.view(key)));
+                        newestFirst.put(Long.toString(Long.MAX_VALUE - id), () -> DeletedKeyHandlers.view(key)));
         request.answer(200, Pages.byName(request, "deleted", newestFirst, Supplier::get));
     }
 

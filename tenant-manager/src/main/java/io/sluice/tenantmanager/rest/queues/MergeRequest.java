@@ -218,7 +218,7 @@ final class MergeRequest {
             if (outcome.confirmed()) {
                 answer.put("undeleted", DeletionHandlers.view(tenant, item))
                         .put("changes", Views.changes(done.changes()));
-                ChangeResponder.told(answer, outcome);
+                ChangeResponder.withConsequences(answer, outcome);
                 proceed(Objects.requireNonNull(done.tenant()), false);
             } else {
                 unfinished();
@@ -235,7 +235,7 @@ final class MergeRequest {
                         .onFailure(failure -> unfinished())
                         .onSuccess(progress -> request.answer(
                                 200,
-                                ChangeResponder.told(answer, made).put("merge", withWaiting(tenant, view(progress))))));
+                                ChangeResponder.withConsequences(answer, made).put("merge", withWaiting(tenant, view(progress))))));
     }
 
     private JsonObject view(QueueMerges.Progress progress) {

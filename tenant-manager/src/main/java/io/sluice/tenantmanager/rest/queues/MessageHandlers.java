@@ -58,7 +58,7 @@ public final class MessageHandlers {
      * The ids of the tenants whose next request gets 429: their last page is still being read or sent, or their
      * delivery rates have not covered it yet.
      */
-    private final Set<Long> busy = ConcurrentHashMap.newKeySet();
+    private final Set<Long> busyTenantIds = ConcurrentHashMap.newKeySet();
 
     public MessageHandlers(
             Vertx vertx, ControlService control, AdmissionControl admission, DataShards shards, BodyMemory memory) {
@@ -96,24 +96,24 @@ public final class MessageHandlers {
     private void peek(Request request) {
         TenantRecord tenant = request.tenant(state);
         GroupRecord group = request.group(tenant);
-        PageQuery wish = new PageQuery(
+        PageQuery query = new PageQuery(
                 request.longParameter("after", 0),
                 request.intParameter("limit", DEFAULT_MESSAGES),
                 MessageSearch.of(request) != null);
         QueueRecord defined = group.queues().get(request.path("queue"));
-        if (wish.isSearch && request.caller().isOperator()) {
+        if (query.isSearch && request.caller().isOperator()) {
             request.refuse(
                     Problem.forbidden("operators cannot search message keys, headers or bodies: use an API key that may consume"));
         } else if (defined != null) {
-            peek(request, new QueuePath(tenant, group, defined, request.path("group")), wish);
+            peek(request, new QueuePath(tenant, group, defined, request.path("group")), query);
         } else {
-            peekLocal(request, tenant, group, wish);
+            peekTemporary(request, tenant, group, query);
         }
     }
 
     private record PageQuery(long after, int limit, boolean isSearch) {}
 
-    private void peekLocal(Request request, TenantRecord tenant, GroupRecord group, PageQuery wish) {
+    private void peekTemporary(Request request, TenantRecord tenant, GroupRecord group, PageQuery query) {
         String name = request.path("queue");
         TemporaryQueueLookup.find(state, shards, group, name)
                 .onFailure(failure -> request.shardFailed(group, failure))
@@ -124,28 +124,28 @@ public final class MessageHandlers {
                         request.refuse(Problem.forbidden(
                                 "the queue is exclusive: only its own connection reads its messages"));
                     } else {
-                        peek(request, QueuePath.ofLocal(tenant, group, found.get()), wish);
+                        peek(request, QueuePath.ofTemporary(tenant, group, found.get()), query);
                     }
                 });
     }
 
-    private void peek(Request request, QueuePath at, PageQuery wish) {
+    private void peek(Request request, QueuePath at, PageQuery query) {
         Peek peek = new Peek(
                 at.tenant().id(),
                 at.group().id(),
                 at.queue().id(),
                 Peek.Part.valueOf(request.parameter("state", "ready").toUpperCase(Locale.ROOT)),
-                wish.after,
-                wish.isSearch ? MessageSearch.STEP_MESSAGES : wish.limit,
+                query.after,
+                query.isSearch ? MessageSearch.STEP_MESSAGES : query.limit,
                 showsContent(request),
-                wish.isSearch && state.has(FormatFeature.BROKER_PROTOCOLS));
-        start(request, at, wish.limit, () -> new PeekWalk(shards, at.parts(), peek));
+                query.isSearch && state.has(FormatFeature.BROKER_PROTOCOLS));
+        start(request, at, query.limit, () -> new PeekWalk(shards, at.parts(), peek));
     }
 
     /** Serves a page within the tenant's memory and delivery rates. */
     private void start(Request request, QueuePath at, int limit, Supplier<PageSource> sources) {
         long tenantId = at.tenant().id();
-        if (showsContent(request) && !busy.add(tenantId)) {
+        if (showsContent(request) && !busyTenantIds.add(tenantId)) {
             request.refuse(new Problem(
                     429,
                     ErrorCode.THROTTLED.name(),
@@ -160,7 +160,7 @@ public final class MessageHandlers {
         PageRequest page = new PageRequest(request, at, sources, limit);
         page.serveOrWait(charge).eventually(() -> page.paid).onComplete(over -> {
             if (showsContent(request)) {
-                busy.remove(tenantId);
+                busyTenantIds.remove(tenantId);
             }
         });
     }

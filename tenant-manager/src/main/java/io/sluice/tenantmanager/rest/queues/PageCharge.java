@@ -27,7 +27,7 @@ final class PageCharge {
     private final BodyMemory memory;
     private final long tenantId;
     private final int weight;
-    private @Nullable Runnable giveBack;
+    private @Nullable Runnable release;
     private long refusedBytes;
 
     /** The memory that {@link #coverRefused} has taken for all steps up to the refused one. */
@@ -46,7 +46,7 @@ final class PageCharge {
 
     /** Reserves the memory for reading a page. Returns false if it is not available. */
     boolean coverRead() {
-        return hold(READ_BYTES);
+        return reserve(READ_BYTES);
     }
 
     /**
@@ -55,7 +55,7 @@ final class PageCharge {
      */
     synchronized boolean coverRefused() {
         long bytes = Math.max(READ_BYTES, refusedBytes);
-        reservedBytes = hold(bytes) ? bytes : 0;
+        reservedBytes = reserve(bytes) ? bytes : 0;
         return reservedBytes > 0;
     }
 
@@ -72,13 +72,13 @@ final class PageCharge {
         if (readBytes == 0 && search == null) {
             return read;
         }
-        if (search != null && !hold(readBytes + MessageSearch.MAX_PLAIN_BYTES)) {
+        if (search != null && !reserve(readBytes + MessageSearch.MAX_PLAIN_BYTES)) {
             return null;
         }
         PeekedMessages shown = search == null ? read : search.filter(read, maxCount);
         long textBytes =
                 shown.messages().stream().mapToLong(PageCharge::textBytes).sum();
-        return hold(readBytes + textBytes) ? shown : null;
+        return reserve(readBytes + textBytes) ? shown : null;
     }
 
     private static long textBytes(InspectedMessage message) {
@@ -96,21 +96,21 @@ final class PageCharge {
     }
 
     /** Replaces the current reservation with one of this size, unless {@link #coverRefused} has reserved enough. */
-    private synchronized boolean hold(long bytes) {
-        if (giveBack != null && bytes <= reservedBytes) {
+    private synchronized boolean reserve(long bytes) {
+        if (release != null && bytes <= reservedBytes) {
             return true;
         }
         close();
-        giveBack = memory.take(tenantId, weight, bytes);
-        refusedBytes = giveBack == null ? bytes : refusedBytes;
-        return giveBack != null;
+        release = memory.take(tenantId, weight, bytes);
+        refusedBytes = release == null ? bytes : refusedBytes;
+        return release != null;
     }
 
     synchronized void close() {
         reservedBytes = 0;
-        if (giveBack != null) {
-            giveBack.run();
-            giveBack = null;
+        if (release != null) {
+            release.run();
+            release = null;
         }
     }
 }

@@ -37,31 +37,31 @@ final class PageLoan {
      * @param peek receives whether it has the loan, which it then keeps until its future completes
      */
     <T> Future<T> run(BooleanSupplier takeOwnMemory, Function<Boolean, Future<T>> peek) {
-        Promise<Boolean> turn = Promise.promise();
+        Promise<Boolean> start = Promise.promise();
         synchronized (this) {
-            borrowers.add(turn);
+            borrowers.add(start);
             if (borrowers.size() == 1) {
-                turn.complete(true);
+                start.complete(true);
             }
         }
         long timer = vertx.setPeriodic(POLL_MS, fired -> {
-            if (leaves(turn, takeOwnMemory)) {
-                turn.complete(false);
+            if (leaves(start, takeOwnMemory)) {
+                start.complete(false);
             }
         });
-        return turn.future()
+        return start.future()
                 .andThen(started -> vertx.cancelTimer(timer))
                 .compose(peek)
                 .andThen(ended -> {
-                    if (turn.future().result()) {
+                    if (start.future().result()) {
                         passOn();
                     }
                 });
     }
 
-    private synchronized boolean leaves(Promise<Boolean> turn, BooleanSupplier takeOwnMemory) {
-        boolean waits = !turn.future().isComplete() && !turn.equals(borrowers.peek());
-        return waits && takeOwnMemory.getAsBoolean() && borrowers.remove(turn);
+    private synchronized boolean leaves(Promise<Boolean> start, BooleanSupplier takeOwnMemory) {
+        boolean waits = !start.future().isComplete() && !start.equals(borrowers.peek());
+        return waits && takeOwnMemory.getAsBoolean() && borrowers.remove(start);
     }
 
     private synchronized void passOn() {

@@ -124,7 +124,7 @@ public record QueueInsights(ControlState state, DataShards shards) {
         Future<Optional<QueuePath>> queue = defined != null
                 ? Future.succeededFuture(Optional.of(new QueuePath(tenant, group, defined, request.path("group"))))
                 : TemporaryQueueLookup.find(state, shards, group, name)
-                        .map(found -> found.map(row -> QueuePath.ofLocal(tenant, group, row)));
+                        .map(found -> found.map(row -> QueuePath.ofTemporary(tenant, group, row)));
         queue.compose(found -> found.map(view).orElseGet(Future::succeededFuture))
                 .timeout(ChangeRequests.CONFIRM_WAIT_MS, TimeUnit.MILLISECONDS)
                 .onFailure(failure -> request.shardFailed(group, failure))

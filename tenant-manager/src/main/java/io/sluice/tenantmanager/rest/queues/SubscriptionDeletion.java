@@ -131,7 +131,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                                     : deleted(drop).put("kept", DeletionHandlers.view(tenant, kept));
                         });
                     } else {
-                        cannotKeep(request, drop, DeletionHandlers.NO_ROOM);
+                        cannotKeep(request, drop, DeletionHandlers.NO_CAPACITY);
                     }
                 });
     }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 record ManagedQueues(DataShards shards, Admission admission) {
     /** The maximum number of queues in one query, since each query blocks its shard briefly. */
-    private static final int AT_ONCE = 100;
+    private static final int QUEUES_PER_QUERY = 100;
 
     private static final int SEARCHED_PER_OPERATION = 10;
     private static final int STEPS_PER_OPERATION = 10_000;
@@ -57,7 +57,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
                 .map(found -> found.map(row -> RabbitQueue.of(group, row)).orElseThrow(() -> call.missing("queue")));
     }
 
-    private Future<List<LocalsPage.TemporaryQueueRow>> locals(
+    private Future<List<LocalsPage.TemporaryQueueRow>> temporaryQueues(
             ManagementCall call, GroupRecord group, String after, int max) {
         if (!call.state().has(FormatFeature.LOCAL_QUEUES)) {
             return Future.succeededFuture(List.of());
@@ -74,7 +74,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
         groups.forEach(group -> group.queues().values().forEach(queue -> all.add(RabbitQueue.of(group, queue))));
         Future<?> gathered = Future.succeededFuture();
         for (GroupRecord group : groups) {
-            gathered = gathered.compose(earlier -> addLocals(call, group, "", all));
+            gathered = gathered.compose(earlier -> addTemporaryQueues(call, group, "", all));
         }
         return gathered.compose(done -> {
                     charge(
@@ -99,12 +99,12 @@ record ManagedQueues(DataShards shards, Admission admission) {
         }
     }
 
-    private Future<Void> addLocals(ManagementCall call, GroupRecord group, String after, List<RabbitQueue> all) {
-        return locals(call, group, after, AT_ONCE).compose(rows -> {
+    private Future<Void> addTemporaryQueues(ManagementCall call, GroupRecord group, String after, List<RabbitQueue> all) {
+        return temporaryQueues(call, group, after, QUEUES_PER_QUERY).compose(rows -> {
             rows.forEach(row -> all.add(RabbitQueue.of(group, row)));
-            return rows.size() < AT_ONCE
+            return rows.size() < QUEUES_PER_QUERY
                     ? Future.succeededFuture()
-                    : addLocals(call, group, rows.get(AT_ONCE - 1).name(), all);
+                    : addTemporaryQueues(call, group, rows.get(QUEUES_PER_QUERY - 1).name(), all);
         });
     }
 
@@ -118,7 +118,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
         }
         long groupId = rest.get(0).group().id();
         List<RabbitQueue> some = rest.stream()
-                .limit(AT_ONCE)
+                .limit(QUEUES_PER_QUERY)
                 .takeWhile(queue -> queue.group().id() == groupId)
                 .toList();
         return views(call, some)

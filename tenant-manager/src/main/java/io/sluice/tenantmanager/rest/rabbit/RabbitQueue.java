@@ -43,7 +43,7 @@ record RabbitQueue(
     List<QueuePart> parts(TenantRecord tenant) {
         return defined != null
                 ? tenant.parts(group.name(), defined.name())
-                : QueuePath.ofLocal(tenant, group, Objects.requireNonNull(local))
+                : QueuePath.ofTemporary(tenant, group, Objects.requireNonNull(local))
                         .parts();
     }
 

@@ -84,7 +84,7 @@ public final class ChangeResponder {
         then(request, ChangeOrder.of(command), outcome -> {
             Done done = (Done) outcome.result();
             Supplier<JsonObject> body =
-                    () -> told(view.apply(done), outcome).put("changes", Views.changes(done.changes()));
+                    () -> withConsequences(view.apply(done), outcome).put("changes", Views.changes(done.changes()));
             Problem problem = outcome.confirmed() ? flaw.apply(done) : null;
             if (problem != null) {
                 request.refuse(problem);
@@ -115,7 +115,7 @@ public final class ChangeResponder {
         then(request, ChangeOrder.of(command), ChangeRequests.CONFIRM_WAIT_MS, outcome -> {
             Done done = (Done) outcome.result();
             if (outcome.confirmed()) {
-                request.answer(200, told(view.apply(done), outcome).put("changes", Views.changes(done.changes())));
+                request.answer(200, withConsequences(view.apply(done), outcome).put("changes", Views.changes(done.changes())));
             } else {
                 request.refuse(Problem.unavailable("the change is logged, but a shard has not confirmed it yet:"
                         + " send the request again until the response is 200 or 404"));
@@ -125,7 +125,7 @@ public final class ChangeResponder {
 
     /** Performs a change in the data shards, and responds with the given JSON. */
     public void run(Request request, ChangeOrder order, JsonObject answer) {
-        then(request, order, outcome -> request.answer(200, told(answer, outcome)));
+        then(request, order, outcome -> request.answer(200, withConsequences(answer, outcome)));
     }
 
     /**
@@ -138,9 +138,9 @@ public final class ChangeResponder {
     }
 
     private void then(Request request, ChangeOrder order, long waitMs, Consumer<Outcome> made) {
-        PerformOptions terms =
+        PerformOptions options =
                 new PerformOptions(request.dryRun(), request.isTrue("keepMessages"), true, waitMs, safety(request));
-        perform(request, order, terms)
+        perform(request, order, options)
                 .map(outcome -> {
                     if (outcome.result() instanceof Refused refused) {
                         request.refuse(Problem.of(refused));
@@ -149,7 +149,7 @@ public final class ChangeResponder {
                             RetentionWarning.of(logged.command(), done.tenant()).ifPresent(request::warn);
                         }
                         warn(request, outcome);
-                        if (terms.dryRun()) {
+                        if (options.dryRun()) {
                             request.answer(200, () -> withUses(preview(done, outcome.consequences()), outcome));
                         } else {
                             made.accept(outcome);
@@ -182,15 +182,15 @@ public final class ChangeResponder {
     }
 
     /** Performs one step of a request, with other options than the request's own. Sends no response. */
-    public Future<Outcome> perform(Request request, ChangeOrder order, PerformOptions terms) {
-        return changes.perform(order, request.requester(), terms);
+    public Future<Outcome> perform(Request request, ChangeOrder order, PerformOptions options) {
+        return changes.perform(order, request.requester(), options);
     }
 
     /**
      * Adds to the response the change's consequences, the items in use that it affected, and the nodes that have not
      * confirmed it.
      */
-    public static JsonObject told(JsonObject answer, Outcome outcome) {
+    public static JsonObject withConsequences(JsonObject answer, Outcome outcome) {
         if (!outcome.unconfirmedNodes().isEmpty()) {
             answer.put("nodesNotReached", new JsonArray(outcome.unconfirmedNodes()));
         }

@@ -32,13 +32,13 @@ public final class GrowingBacklogs {
     private static final int MAX_TENANTS = 5;
     private static final int MAX_QUEUES = 1_000;
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long KEPT_NS = 3 * FRESH_NS;
+    private static final long EXPIRY_NS = 3 * FRESH_NS;
 
     private final ControlState state;
     private final QueueList queues;
-    private final Map<Long, Look> looks = new HashMap<>();
+    private final Map<Long, CachedFinding> cache = new HashMap<>();
 
-    private record Look(long askedNs, Optional<Finding> finding) {}
+    private record CachedFinding(long queriedNs, Optional<Finding> finding) {}
 
     public GrowingBacklogs(ControlState state, QueueList queues) {
         this.state = state;
@@ -102,28 +102,28 @@ public final class GrowingBacklogs {
                 .sorted(Comparator.comparingDouble(TenantSample::surplusPerSecond)
                         .reversed())
                 .limit(MAX_TENANTS)
-                .flatMap(tenant -> look(tenant.tenant()).stream())
+                .flatMap(tenant -> lookUp(tenant.tenant()).stream())
                 .findFirst()
                 .orElse(found);
     }
 
-    private synchronized Optional<Finding> look(String name) {
+    private synchronized Optional<Finding> lookUp(String name) {
         TenantRecord tenant = state.tenant(name);
         if (tenant == null) {
             return Optional.empty();
         }
         long nowNs = System.nanoTime();
-        looks.values().removeIf(look -> nowNs - look.askedNs > KEPT_NS);
-        Look last = looks.get(tenant.id());
+        cache.values().removeIf(lookUp -> nowNs - lookUp.queriedNs > EXPIRY_NS);
+        CachedFinding last = cache.get(tenant.id());
         Optional<Finding> known = last == null ? Optional.empty() : last.finding;
-        if (last == null || nowNs - last.askedNs > FRESH_NS) {
-            looks.put(tenant.id(), new Look(nowNs, known));
-            queues.growing(tenant, MAX_QUEUES).onSuccess(rows -> note(tenant, rows));
+        if (last == null || nowNs - last.queriedNs > FRESH_NS) {
+            cache.put(tenant.id(), new CachedFinding(nowNs, known));
+            queues.growing(tenant, MAX_QUEUES).onSuccess(rows -> store(tenant, rows));
         }
         return known;
     }
 
-    private synchronized void note(TenantRecord tenant, List<JsonObject> rows) {
+    private synchronized void store(TenantRecord tenant, List<JsonObject> rows) {
         Optional<Finding> deepest = rows.stream()
                 .max(Comparator.comparingLong(row -> row.getLong("ready")))
                 .map(row -> new Finding(
@@ -133,6 +133,6 @@ public final class GrowingBacklogs {
                         tenant.name(),
                         "",
                         ""));
-        looks.put(tenant.id(), new Look(System.nanoTime(), deepest));
+        cache.put(tenant.id(), new CachedFinding(System.nanoTime(), deepest));
     }
 }

@@ -32,9 +32,9 @@ public final class QueueList {
     private static final int PARTITIONS_PER_OPERATION = 10;
     private static final int MAX_COMPARED = 200_000;
     private static final Comparator<QueuePath> BY_NAME = Comparator.comparing(
-                    (QueuePath place) -> place.tenant().name())
-            .thenComparing(place -> place.group().name())
-            .thenComparing(place -> place.queue().name());
+                    (QueuePath path) -> path.tenant().name())
+            .thenComparing(path -> path.group().name())
+            .thenComparing(path -> path.queue().name());
 
     private final ControlState state;
     private final AdmissionControl admission;
@@ -52,18 +52,18 @@ public final class QueueList {
         String after = request.parameter("after", "/");
         Predicate<QueuePath> wanted = matcher(request, false);
         TemporaryQueueWalk walk = new TemporaryQueueWalk(shards, wanted, limit + 1);
-        if (wantsLocal(request, request.parameter("find") != null)) {
+        if (includesTemporary(request, request.parameter("find") != null)) {
             String[] last = after.split("/", 2);
             tenant.homeGroups().values().stream()
                     .filter(group -> group.name().compareTo(last[0]) >= 0)
                     .forEach(group -> walk.add(tenant, group, group.name().equals(last[0]) ? last[1] : ""));
         }
         List<QueuePath> defined = defined(tenant)
-                .filter(place -> isAfter(place, after))
+                .filter(path -> isAfter(path, after))
                 .filter(wanted)
                 .limit(limit + 1L)
                 .toList();
-        withLocal(request, defined, walk).onSuccess(found -> {
+        withTemporary(request, defined, walk).onSuccess(found -> {
             List<QueuePath> page = found.subList(0, Math.min(limit, found.size()));
             String next = found.size() > limit ? page.get(limit - 1).address() : null;
             charge(request.caller(), operationCount(page) - 1 + walk.operationCount());
@@ -71,7 +71,7 @@ public final class QueueList {
                     .onSuccess(figures -> request.answer(
                             200,
                             () -> new JsonObject()
-                                    .put("queues", Views.array(page, place -> listedRow(place, figures)))
+                                    .put("queues", Views.array(page, path -> listedRow(path, figures)))
                                     .put("next", next)
                                     .put("complete", walk.isComplete())));
         });
@@ -81,9 +81,9 @@ public final class QueueList {
         int limit = request.intParameter("limit", DEFAULT_LIMIT);
         Predicate<QueuePath> wanted = matcher(request, true);
         TemporaryQueueWalk walk = new TemporaryQueueWalk(shards, wanted, MAX_COMPARED);
-        if (wantsLocal(request, true)) {
+        if (includesTemporary(request, true)) {
             state.tenants().values().stream()
-                    .filter(this::mayHaveLocal)
+                    .filter(this::mayHaveTemporary)
                     .forEach(tenant -> tenant.homeGroups().values().forEach(group -> walk.add(tenant, group, "")));
         }
         List<QueuePath> defined = state.tenants().values().stream()
@@ -92,7 +92,7 @@ public final class QueueList {
                 .toList();
         QueueRanking ranking = new QueueRanking(request, shards, limit);
         boolean comparesAll = ranking.comparesAll();
-        withLocal(request, defined, walk).onSuccess(found -> {
+        withTemporary(request, defined, walk).onSuccess(found -> {
             List<QueuePath> compared = found.subList(0, Math.min(found.size(), comparesAll ? MAX_COMPARED : limit));
             ranking.rank(compared, walk.silentShards())
                     .onFailure(request.ctx()::fail)
@@ -116,20 +116,20 @@ public final class QueueList {
         });
     }
 
-    private boolean wantsLocal(Request request, boolean otherwise) {
+    private boolean includesTemporary(Request request, boolean otherwise) {
         return state.has(FormatFeature.LOCAL_QUEUES)
                 && (request.parameter("local") == null ? otherwise : request.isTrue("local"));
     }
 
     /** Returns whether the tenant may have temporary queues. Most tenants have none, so their groups need no query. */
-    private boolean mayHaveLocal(TenantRecord tenant) {
+    private boolean mayHaveTemporary(TenantRecord tenant) {
         return !state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
                 || shards.census(tenant.id())
                         .map(census -> census.counts().localQueues() > 0)
                         .orElse(true);
     }
 
-    private static Future<List<QueuePath>> withLocal(
+    private static Future<List<QueuePath>> withTemporary(
             Request request, List<QueuePath> defined, TemporaryQueueWalk walk) {
         return walk.run()
                 .compose(local -> request.offLoop(() -> Stream.concat(defined.stream(), local.stream())
@@ -144,10 +144,10 @@ public final class QueueList {
      */
     private static Predicate<QueuePath> matcher(Request request, boolean withTenant) {
         String find = request.parameter("find", "").toLowerCase(Locale.ROOT);
-        return place -> {
-            String prefix = (withTenant ? place.tenant().name() + "/" : "")
-                    + place.group().name() + "/";
-            return Stream.of(place.queue().name(), place.queue().options().get(QueueOption.ALIAS))
+        return path -> {
+            String prefix = (withTenant ? path.tenant().name() + "/" : "")
+                    + path.group().name() + "/";
+            return Stream.of(path.queue().name(), path.queue().options().get(QueueOption.ALIAS))
                     .anyMatch(name -> (prefix + name).toLowerCase(Locale.ROOT).contains(find));
         };
     }
@@ -156,24 +156,24 @@ public final class QueueList {
      * Returns the rows of the tenant's defined queues and of its first temporary queues, with the extra fields that
      * alerts need.
      */
-    public Future<Map<QueuePath, JsonObject>> rows(Request request, TenantRecord tenant, int maxLocal) {
-        TemporaryQueueWalk walk = new TemporaryQueueWalk(shards, place -> true, maxLocal);
-        if (wantsLocal(request, true) && mayHaveLocal(tenant)) {
+    public Future<Map<QueuePath, JsonObject>> rows(Request request, TenantRecord tenant, int maxTemporary) {
+        TemporaryQueueWalk walk = new TemporaryQueueWalk(shards, path -> true, maxTemporary);
+        if (includesTemporary(request, true) && mayHaveTemporary(tenant)) {
             tenant.homeGroups().values().forEach(group -> walk.add(tenant, group, ""));
         }
-        return withLocal(request, defined(tenant).toList(), walk).compose(found -> {
+        return withTemporary(request, defined(tenant).toList(), walk).compose(found -> {
             charge(request.caller(), operationCount(found) - 1 + walk.operationCount());
             return figures(found, walk)
                     .compose(figures -> request.offLoop(() -> {
                         Map<QueuePath, JsonObject> rows = new TreeMap<>(BY_NAME);
-                        found.forEach(place -> rows.put(place, withSigns(row(place, figures), place, figures)));
+                        found.forEach(path -> rows.put(path, withAlertFields(row(path, figures), path, figures)));
                         return rows;
                     }));
         });
     }
 
-    private static JsonObject withSigns(JsonObject row, QueuePath place, Map<Long, Report> figures) {
-        PartitionStats.allOf(place.parts(), figures).map(PartitionSums::of).ifPresent(sum -> {
+    private static JsonObject withAlertFields(JsonObject row, QueuePath path, Map<Long, Report> figures) {
+        PartitionStats.allOf(path.parts(), figures).map(PartitionSums::of).ifPresent(sum -> {
             row.put("consumed", sum.details().stats().consumed());
             for (String sign : List.of(QueueDetails.STUCK, QueueDetails.UNATTENDED, QueueDetails.ONLY_DELAYS)) {
                 row.put(sign, sum.details().figures().containsKey(sign) ? 1 : 0);
@@ -184,10 +184,10 @@ public final class QueueList {
 
     /** Returns the rows of the queues whose backlog grows, among the tenant's first {@code maxCount} defined queues. */
     Future<List<JsonObject>> growing(TenantRecord tenant, int maxCount) {
-        List<QueuePath> places = defined(tenant).limit(maxCount).toList();
-        return figures(places)
-                .map(figures -> places.stream()
-                        .map(place -> row(place, figures))
+        List<QueuePath> paths = defined(tenant).limit(maxCount).toList();
+        return figures(paths)
+                .map(figures -> paths.stream()
+                        .map(path -> row(path, figures))
                         .filter(row -> row.containsKey("growing"))
                         .toList());
     }
@@ -209,52 +209,52 @@ public final class QueueList {
      */
     private Future<Map<Long, Report>> figures(List<QueuePath> page, TemporaryQueueWalk walk) {
         return figures(
-                page.stream().filter(place -> !walk.isSilent(place.group())).toList());
+                page.stream().filter(path -> !walk.isSilent(path.group())).toList());
     }
 
     private Future<Map<Long, Report>> figures(List<QueuePath> page) {
         return new PartitionStats(shards)
                 .available(page.stream()
-                        .flatMap(place -> place.parts().stream())
+                        .flatMap(path -> path.parts().stream())
                         .filter(part -> part.queue().ready())
                         .toList());
     }
 
-    private static int operationCount(List<QueuePath> places) {
-        return places.stream()
-                .mapToInt(place -> 1 + place.queue().partitions() / PARTITIONS_PER_OPERATION)
+    private static int operationCount(List<QueuePath> paths) {
+        return paths.stream()
+                .mapToInt(path -> 1 + path.queue().partitions() / PARTITIONS_PER_OPERATION)
                 .sum();
     }
 
     /** Returns the queue's row with its {@link QueueActivity}. One stuck partition makes the queue stuck. */
-    static JsonObject listedRow(QueuePath place, Map<Long, Report> figures) {
-        boolean stuck = place.parts().stream()
+    static JsonObject listedRow(QueuePath path, Map<Long, Report> figures) {
+        boolean stuck = path.parts().stream()
                 .map(part -> figures.get(part.queue().id()))
                 .anyMatch(report -> report != null && report.details().figures().containsKey(QueueDetails.STUCK));
-        JsonObject row = row(place, figures);
+        JsonObject row = row(path, figures);
         return row.put(QueueActivity.FIELD, QueueActivity.of(row, stuck).label());
     }
 
-    private static JsonObject row(QueuePath place, Map<Long, Report> figures) {
+    private static JsonObject row(QueuePath path, Map<Long, Report> figures) {
         JsonObject row = new JsonObject()
-                .put("queue", place.address())
-                .put("form", place.queue().form().label());
-        String alias = place.queue().options().get(QueueOption.ALIAS);
+                .put("queue", path.address())
+                .put("form", path.queue().form().label());
+        String alias = path.queue().options().get(QueueOption.ALIAS);
         if (!alias.isEmpty()) {
             row.put("alias", alias);
         }
-        if (LocalQueueIds.isLocal(place.queue().id())) {
+        if (LocalQueueIds.isLocal(path.queue().id())) {
             row.put("local", true);
         }
-        row.put("status", place.queue().options().get(QueueOption.PAUSED) ? "paused" : "ready");
-        if (place.queue().partitions() > 1 && place.queue().ready()) {
-            return PartitionViews.sums(row.put("partitions", place.queue().partitions()), place.parts(), figures);
+        row.put("status", path.queue().options().get(QueueOption.PAUSED) ? "paused" : "ready");
+        if (path.queue().partitions() > 1 && path.queue().ready()) {
+            return PartitionViews.sums(row.put("partitions", path.queue().partitions()), path.parts(), figures);
         }
-        Report stats = figures.get(place.queue().id());
+        Report stats = figures.get(path.queue().id());
         if (stats == null) {
-            return row.put("status", place.queue().ready() ? "unavailable" : "pending");
+            return row.put("status", path.queue().ready() ? "unavailable" : "pending");
         }
-        return Views.figures(row, place.queue(), stats);
+        return Views.figures(row, path.queue(), stats);
     }
 
     private static Stream<QueuePath> defined(TenantRecord tenant) {
@@ -263,9 +263,9 @@ public final class QueueList {
     }
 
     /** Returns whether the queue follows the address in the order of the list: by group, then by queue. */
-    private static boolean isAfter(QueuePath place, String address) {
+    private static boolean isAfter(QueuePath path, String address) {
         int slash = address.indexOf('/');
-        int byGroup = place.group().name().compareTo(address.substring(0, slash));
-        return byGroup > 0 || (byGroup == 0 && place.queue().name().compareTo(address.substring(slash + 1)) > 0);
+        int byGroup = path.group().name().compareTo(address.substring(0, slash));
+        return byGroup > 0 || (byGroup == 0 && path.queue().name().compareTo(address.substring(slash + 1)) > 0);
     }
 }

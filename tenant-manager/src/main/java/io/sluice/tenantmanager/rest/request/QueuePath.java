@@ -45,7 +45,7 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
      * Returns the path of a temporary queue, for reading only. Its record has no options other than queue type and
      * alias.
      */
-    public static QueuePath ofLocal(TenantRecord tenant, GroupRecord group, LocalsPage.TemporaryQueueRow row) {
+    public static QueuePath ofTemporary(TenantRecord tenant, GroupRecord group, LocalsPage.TemporaryQueueRow row) {
         GroupForm form = row.form().equals(GroupForm.TOPIC.label()) ? GroupForm.TOPIC : GroupForm.WORK;
         QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.FORM, form).with(QueueOption.ALIAS, row.alias());
         long id = LocalQueueIds.of(group.id(), row.name());

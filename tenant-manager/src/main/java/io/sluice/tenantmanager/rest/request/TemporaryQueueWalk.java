@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * <p><em>Confined to:</em> one thread at a time.
  */
 public final class TemporaryQueueWalk {
-    private static final int AT_ONCE = 100;
+    private static final int QUEUES_PER_QUERY = 100;
     private static final int MAX_EXAMINED = 100_000;
     private static final int EXAMINED_PER_OPERATION = 10;
 
@@ -34,7 +34,7 @@ public final class TemporaryQueueWalk {
     private final Set<Integer> silent = new HashSet<>();
     private final Promise<List<QueuePath>> done = Promise.promise();
     private int examinedCount;
-    private int askedCount;
+    private int queryCount;
 
     private record Start(TenantRecord tenant, GroupRecord group, String after) {}
 
@@ -61,9 +61,9 @@ public final class TemporaryQueueWalk {
         while (!waiting.isEmpty() && found.size() < maxCount && examinedCount < MAX_EXAMINED) {
             Start start = waiting.remove();
             if (!isSilent(start.group)) {
-                askedCount++;
+                queryCount++;
                 Future<List<LocalsPage.TemporaryQueueRow>> page =
-                        TemporaryQueueLookup.page(shards, start.group, start.after, AT_ONCE);
+                        TemporaryQueueLookup.page(shards, start.group, start.after, QUEUES_PER_QUERY);
                 if (!page.isComplete()) {
                     page.onComplete(answer -> {
                         take(start, answer);
@@ -86,12 +86,12 @@ public final class TemporaryQueueWalk {
         examinedCount += rows.size();
         rows.stream()
                 .filter(row -> !start.group.queues().containsKey(row.name()))
-                .map(row -> QueuePath.ofLocal(start.tenant, start.group, row))
+                .map(row -> QueuePath.ofTemporary(start.tenant, start.group, row))
                 .filter(wanted)
                 .forEach(found::add);
-        if (rows.size() == AT_ONCE) {
+        if (rows.size() == QUEUES_PER_QUERY) {
             waiting.addFirst(
-                    new Start(start.tenant, start.group, rows.get(AT_ONCE - 1).name()));
+                    new Start(start.tenant, start.group, rows.get(QUEUES_PER_QUERY - 1).name()));
         }
     }
 
@@ -113,6 +113,6 @@ public final class TemporaryQueueWalk {
 
     /** Returns the number of operations that a tenant is charged for the search. */
     int operationCount() {
-        return askedCount + examinedCount / EXAMINED_PER_OPERATION;
+        return queryCount + examinedCount / EXAMINED_PER_OPERATION;
     }
 }

@@ -34,13 +34,13 @@ public final class ExpiryHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
     private final ExpiryReports reports;
-    private final ExpiryChanges holds;
+    private final ExpiryChanges expiryChanges;
 
     public ExpiryHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
         this.state = state;
         this.changes = changes;
         this.reports = new ExpiryReports(shards, state);
-        this.holds = new ExpiryChanges(state, shards);
+        this.expiryChanges = new ExpiryChanges(state, shards);
     }
 
     public void addTo(Map<String, Consumer<Request>> handlers) {
@@ -52,7 +52,7 @@ public final class ExpiryHandlers {
     /**
      * Runs a command that resumes or undeletes a tenant. If the request has {@code holdExpiry}, it pauses expiry first.
      */
-    void letIn(
+    void readmit(
             Request request,
             @Nullable TenantRecord tenant,
             ControlCommand command,
@@ -64,13 +64,13 @@ public final class ExpiryHandlers {
             request.refuse(Problem.notFound("there is no tenant '" + command.target() + "'"));
         } else if (isPossible(request)) {
             List<Scope> all = Scope.of(tenant);
-            Runnable letIn = () -> reports.report(all)
+            Runnable readmit = () -> reports.report(all)
                     .onSuccess(report ->
                             changes.run(request, command, view.andThen(json -> json.put("expiry", report.toJson()))));
             if (hold && !request.dryRun()) {
-                changes.then(request, holds.set(tenant, all, "", true), held -> letIn.run());
+                changes.then(request, expiryChanges.set(tenant, all, "", true), held -> readmit.run());
             } else {
-                letIn.run();
+                readmit.run();
             }
         }
     }
@@ -93,7 +93,7 @@ public final class ExpiryHandlers {
             return;
         }
         List<Scope> scopes = scopes(request, tenant);
-        ChangeOrder order = holds.set(tenant, scopes, request.parameter("queue", ""), hold);
+        ChangeOrder order = expiryChanges.set(tenant, scopes, request.parameter("queue", ""), hold);
         if (hold) {
             changes.then(request, order, held -> answer(request, scopes));
         } else {

@@ -88,7 +88,7 @@ public final class OffboardingHandlers {
                 RetireTenant unchecked = unchecked(command, timed, state.has(FormatFeature.KEPT_GRACE));
                 changes.run(request, unchecked, done -> deleted(name, known, done));
             } else {
-                checkRoom(request, known, command, timed);
+                checkCapacity(request, known, command, timed);
             }
         });
     }
@@ -103,7 +103,7 @@ public final class OffboardingHandlers {
                 : wanted;
     }
 
-    private void checkRoom(Request request, TenantRecord tenant, RetireTenant command, boolean chosen) {
+    private void checkCapacity(Request request, TenantRecord tenant, RetireTenant command, boolean chosen) {
         TenantContents contents = command.contents();
         Future<Long> heapBytes =
                 contents == null || contents.messages() == 0 ? Future.succeededFuture(0L) : counter.heapBytes(tenant);
@@ -118,7 +118,7 @@ public final class OffboardingHandlers {
     private void retire(
             Request request, TenantRecord tenant, RetireTenant wanted, GraceTerms terms, Forecast forecast) {
         if (forecast.fate() == Fate.REFUSED) {
-            request.refuse(NodeHandlers.conflict(lackOfRoom(tenant, forecast)));
+            request.refuse(NodeHandlers.conflict(lackOfCapacity(tenant, forecast)));
             return;
         }
         boolean purged = forecast.fate() == Fate.PURGED;
@@ -138,7 +138,7 @@ public final class OffboardingHandlers {
         });
     }
 
-    private static String lackOfRoom(TenantRecord tenant, Forecast forecast) {
+    private static String lackOfCapacity(TenantRecord tenant, Forecast forecast) {
         return "the nodes lack the capacity to keep tenant '" + tenant.name() + "' for its grace period (" + forecast.reason()
                 + "), and never cut short a grace period that was chosen with --keep: free capacity with `sluice tenant"
                 + " purge` for a tenant that `sluice tenant deleted` lists, or with more disk space or SLUICE_HEAP; or"
@@ -175,7 +175,7 @@ public final class OffboardingHandlers {
     private void undelete(Request request) {
         DeletedTenant deleted = find(request);
         String name = request.parameter("as", deleted.record().name());
-        expiry.letIn(
+        expiry.readmit(
                 request,
                 deleted.record(),
                 new OffboardingCommand.UndeleteTenant(name, deleted.record().account()),

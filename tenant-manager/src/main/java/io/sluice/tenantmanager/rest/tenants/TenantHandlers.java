@@ -273,7 +273,7 @@ public final class TenantHandlers {
 
     public void resume(Request request) {
         String name = request.path("tenant");
-        expiry.letIn(request, state.tenant(name), new ControlCommand.SuspendTenant(name, false), this::now);
+        expiry.readmit(request, state.tenant(name), new ControlCommand.SuspendTenant(name, false), this::now);
     }
 
     public void usage(Request request) {
@@ -283,7 +283,7 @@ public final class TenantHandlers {
                 .put("suspended", tenant.suspended())
                 .put("usage", usage(tenant));
         heap.ofTenant(tenant.id())
-                .onSuccess(held -> request.answer(200, answer.put("heap", held)))
+                .onSuccess(found -> request.answer(200, answer.put("heap", found)))
                 .onFailure(request::fail);
     }
 
@@ -294,9 +294,9 @@ public final class TenantHandlers {
         for (LimitName limit : LimitName.values()) {
             Amount amount = limits.amounts().get(limit);
             JsonObject row = new JsonObject().put("limit", amount == null ? "unlimited" : Views.amount(limit, amount));
-            Long figure = figure(limit, tenant, usage);
-            if (figure != null) {
-                row.put(limit.isRate() ? "tokensLeft" : "used", figure);
+            Long measured = measured(limit, tenant, usage);
+            if (measured != null) {
+                row.put(limit.isRate() ? "tokensLeft" : "used", measured);
             }
             answer.put(limit.label(), row);
         }
@@ -306,11 +306,11 @@ public final class TenantHandlers {
 
     private int temporaryQueueCount(TenantRecord tenant) {
         return shards.census(tenant.id())
-                .map(held -> held.counts().localQueues())
+                .map(found -> found.counts().localQueues())
                 .orElse(0);
     }
 
-    private @Nullable Long figure(LimitName limit, TenantRecord tenant, Usage usage) {
+    private @Nullable Long measured(LimitName limit, TenantRecord tenant, Usage usage) {
         return switch (limit) {
             case PUBLISH_MESSAGES -> usage.publishMessagesLeft();
             case PUBLISH_BYTES -> usage.publishBytesLeft();

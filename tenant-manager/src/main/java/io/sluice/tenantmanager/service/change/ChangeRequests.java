@@ -63,13 +63,13 @@ public final class ChangeRequests {
     private final DeclaredFilterCheck filters;
     private final BacklogMergeCheck merges;
     private final PartitionPolicyCheck policies;
-    private final UndeleteCheck returns;
+    private final UndeleteCheck undeletions;
     private final TransactionCheck transactions;
     private final CompressionCheck compression;
     private final Consequences consequences;
     private final Removals removals;
     private final ShardChanges shardChanges;
-    private final AuditWriter notes;
+    private final AuditWriter audit;
 
     /** The queries that the checks send to all nodes. */
     public record NodeQueries(KeyUseList keys, ZstdList zstd, HeapList heap) {}
@@ -88,14 +88,14 @@ public final class ChangeRequests {
         this.merges = new BacklogMergeCheck(
                 control, shards, nodes.heap, id -> usage.apply(id).storageBytes());
         this.policies = new PartitionPolicyCheck(control, shards);
-        this.returns =
+        this.undeletions =
                 new UndeleteCheck(vertx, control, shards, id -> usage.apply(id).storageBytes());
         this.transactions = new TransactionCheck(control, shards);
         this.compression = new CompressionCheck(control, nodes.zstd);
         this.consequences = new Consequences(control, shards);
         this.removals = new Removals(new ShardUseSearch(control, shards), nodes.keys, samples, usage);
         this.shardChanges = new ShardChanges(control.state(), shards, consequences, removals, control.definitions());
-        this.notes = new AuditWriter((note, by) -> control.propose(note, by.auditName(), by.from()));
+        this.audit = new AuditWriter((note, by) -> control.propose(note, by.auditName(), by.from()));
     }
 
     /**
@@ -142,15 +142,15 @@ public final class ChangeRequests {
      *
      * <p>Fails as {@link ControlService#propose} does.
      */
-    public Future<Outcome> perform(ChangeOrder order, Requester requester, PerformOptions terms) {
+    public Future<Outcome> perform(ChangeOrder order, Requester requester, PerformOptions options) {
         Steps steps = order instanceof ChangeOrder.Direct direct
-                ? new DirectSteps(direct, requester, terms)
-                : new LoggedSteps((ChangeOrder.Logged) order, requester, terms);
+                ? new DirectSteps(direct, requester, options)
+                : new LoggedSteps((ChangeOrder.Logged) order, requester, options);
         return steps.obstacle()
                 .compose(obstacle -> obstacle.isPresent()
                         ? Future.succeededFuture(Outcome.unmade(obstacle.get(), List.of()))
-                        : forecast(steps, requester, terms.safety())
-                                .compose(forecast -> decide(steps, requester, terms, forecast)
+                        : forecast(steps, requester, options.safety())
+                                .compose(forecast -> decide(steps, requester, options, forecast)
                                         .map(outcome -> outcome.with(forecast.uses()))));
     }
 
@@ -167,16 +167,16 @@ public final class ChangeRequests {
                         : Future.succeededFuture(counted));
     }
 
-    private static Future<Outcome> decide(Steps steps, Requester requester, PerformOptions terms, Forecast forecast) {
-        Optional<Refused> refusal = steps.onlyMakes() ? forecast.refusalOfNewQueue() : Optional.empty();
-        if (!terms.dryRun()) {
-            refusal = refusal.or(() -> forecast.refusal(requester.force(), terms.keepMessages()))
-                    .or(() -> terms.safety().refusal(forecast));
+    private static Future<Outcome> decide(Steps steps, Requester requester, PerformOptions options, Forecast forecast) {
+        Optional<Refused> refusal = steps.onlyCreates() ? forecast.refusalOfNewQueue() : Optional.empty();
+        if (!options.dryRun()) {
+            refusal = refusal.or(() -> forecast.refusal(requester.force(), options.keepMessages()))
+                    .or(() -> options.safety().refusal(forecast));
         }
         if (refusal.isPresent()) {
             return Future.succeededFuture(Outcome.unmade(refusal.get(), List.of()));
         }
-        return terms.dryRun()
+        return options.dryRun()
                 ? Future.succeededFuture(Outcome.unmade(forecast.result(), forecast.consequences()))
                 : steps.make(forecast);
     }
@@ -190,7 +190,7 @@ public final class ChangeRequests {
         Future<Removal> removal(ControlResult foreseen);
 
         /** Returns whether the request only creates a queue, and so does not consent to any loss. */
-        boolean onlyMakes();
+        boolean onlyCreates();
 
         Future<Outcome> make(Forecast forecast);
     }
@@ -198,12 +198,12 @@ public final class ChangeRequests {
     private final class DirectSteps implements Steps {
         private final ChangeOrder.Direct order;
         private final Requester requester;
-        private final PerformOptions terms;
+        private final PerformOptions options;
 
-        DirectSteps(ChangeOrder.Direct order, Requester requester, PerformOptions terms) {
+        DirectSteps(ChangeOrder.Direct order, Requester requester, PerformOptions options) {
             this.order = order;
             this.requester = requester;
-            this.terms = terms;
+            this.options = options;
         }
 
         @Override
@@ -219,7 +219,7 @@ public final class ChangeRequests {
 
         @Override
         public Future<Forecast> forecast() {
-            Function<Requester, Future<Forecast>> forecast = terms.reportsLosses() ? order.forecast() : null;
+            Function<Requester, Future<Forecast>> forecast = options.reportsLosses() ? order.forecast() : null;
             return forecast == null ? Future.succeededFuture(NOT_ASKED) : forecast.apply(requester);
         }
 
@@ -229,7 +229,7 @@ public final class ChangeRequests {
         }
 
         @Override
-        public boolean onlyMakes() {
+        public boolean onlyCreates() {
             return false;
         }
 
@@ -243,7 +243,7 @@ public final class ChangeRequests {
                 Outcome outcome =
                         new Outcome(Consequences.NO_DEFINITION, forecast.consequences(), true, List.of(), made.count());
                 return made.recorded()
-                        ? notes.write(order.note(), requester).map(outcome)
+                        ? audit.write(order.note(), requester).map(outcome)
                         : Future.succeededFuture(outcome);
             });
         }
@@ -253,13 +253,13 @@ public final class ChangeRequests {
         private final ChangeOrder.Logged order;
         private final ControlCommand command;
         private final Requester requester;
-        private final PerformOptions terms;
+        private final PerformOptions options;
 
-        LoggedSteps(ChangeOrder.Logged order, Requester requester, PerformOptions terms) {
+        LoggedSteps(ChangeOrder.Logged order, Requester requester, PerformOptions options) {
             this.order = order;
             this.command = order.command();
             this.requester = requester;
-            this.terms = terms;
+            this.options = options;
         }
 
         @Override
@@ -276,7 +276,7 @@ public final class ChangeRequests {
                     () -> merges.check(command),
                     () -> policies.check(command, requester),
                     () -> transactions.check(command, requester),
-                    () -> returns.check(command, requester),
+                    () -> undeletions.check(command, requester),
                     () -> compression.check(command));
             Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
             for (Supplier<Future<Optional<Refused>>> check : checks) {
@@ -290,12 +290,12 @@ public final class ChangeRequests {
         public Future<Forecast> forecast() {
             // Only a definition drops messages that its request does not name.
             boolean wanted =
-                    terms.reportsLosses() || NamedQueues.of(command).findAny().isPresent() && !order.restates();
-            return terms.dryRun() || terms.safety().reportsUses() || wanted && consequences.mayDrop(command)
+                    options.reportsLosses() || NamedQueues.of(command).findAny().isPresent() && !order.restates();
+            return options.dryRun() || options.safety().reportsUses() || wanted && consequences.mayDrop(command)
                     ? step(
                             command,
                             () -> consequences.of(
-                                    command, requester, terms.safety().assumed().unshared()))
+                                    command, requester, options.safety().assumed().unshared()))
                     : Future.succeededFuture(NOT_ASKED);
         }
 
@@ -304,11 +304,11 @@ public final class ChangeRequests {
             return step(
                     command,
                     () -> Future.succeededFuture(
-                            removals.of(command, foreseen, terms.safety().assumed())));
+                            removals.of(command, foreseen, options.safety().assumed())));
         }
 
         @Override
-        public boolean onlyMakes() {
+        public boolean onlyCreates() {
             return !order.restates()
                     && command instanceof ControlCommand.PutQueue put
                     && put.mode() == ControlCommand.PutQueue.Mode.CREATE;
@@ -316,7 +316,7 @@ public final class ChangeRequests {
 
         @Override
         public Future<Outcome> make(Forecast forecast) {
-            List<Consequence> told = forecast.consequences();
+            List<Consequence> predicted = forecast.consequences();
             BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
             // A purge is logged only for its audit record. A purge that finds no messages must not displace another
             // record.
@@ -327,12 +327,12 @@ public final class ChangeRequests {
                             .compose(ready -> step(
                                     command, () -> control.propose(command, requester.auditName(), requester.from())));
             return decided.compose(result -> {
-                if (!(result instanceof Done done) || isPlacing(command) || terms.waitMs() == 0) {
-                    return Future.succeededFuture(Outcome.unmade(result, told));
+                if (!(result instanceof Done done) || isPlacing(command) || options.waitMs() == 0) {
+                    return Future.succeededFuture(Outcome.unmade(result, predicted));
                 }
                 return atShards != null
-                        ? atShards.apply(done, requester).map(last -> new Outcome(last, told, true, List.of(), 0))
-                        : inForce(done, told, terms.waitMs());
+                        ? atShards.apply(done, requester).map(last -> new Outcome(last, predicted, true, List.of(), 0))
+                        : inForce(done, predicted, options.waitMs());
             });
         }
     }
@@ -342,11 +342,11 @@ public final class ChangeRequests {
                 || command instanceof ControlCommand.DropSubscription drop && !drop.delete();
     }
 
-    private Future<Outcome> inForce(Done done, List<Consequence> told, long waitMs) {
+    private Future<Outcome> inForce(Done done, List<Consequence> predicted, long waitMs) {
         Future<Boolean> settled =
                 done.tasks().isEmpty() ? Future.succeededFuture(true) : control.awaitTasks(done.tasks(), waitMs);
         return settled.compose(inForce ->
-                control.awaitOtherNodes().map(notReached -> new Outcome(done, told, inForce, notReached, 0)));
+                control.awaitOtherNodes().map(notReached -> new Outcome(done, predicted, inForce, notReached, 0)));
     }
 
     /** Returns whether the command has started a placement. That moves many groups, so no request waits for its end. */

@@ -38,7 +38,7 @@ public record DeferredDecisions(DataShards shards) {
                 key -> denied(key, group.name(), home.queue().name()),
                 null,
                 null,
-                ShardChanges.answered(
+                ShardChanges.refusingIfUnavailable(
                         group,
                         () -> PartitionCalls.withTimeout(
                                         group, shards.decide(group.shard(), tenant.id(), group.id(), command))

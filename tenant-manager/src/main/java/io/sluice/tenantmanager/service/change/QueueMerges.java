@@ -28,8 +28,8 @@ import java.util.Optional;
  * source queue is the only state of a merge, so any node can continue one. Safe for any thread.
  */
 public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, ChangeRequests changes) {
-    private static final long LOOK_MS = 100;
-    private static final int MAX_LOOKS = 20;
+    private static final long POLL_MS = 100;
+    private static final int MAX_POLLS = 20;
 
     /**
      * The progress of a merge.
@@ -95,18 +95,18 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     public Future<Progress> finish(TenantRecord tenant, String group, String source, Requester requester) {
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));
         var onlyIfEmpty = new PerformOptions(false, true, true, ChangeRequests.CONFIRM_WAIT_MS, SafetyOptions.NONE);
-        return await(tenant.parts(group, source), MAX_LOOKS)
+        return await(tenant.parts(group, source), MAX_POLLS)
                 .compose(progress -> progress.remaining > 0
                         ? Future.succeededFuture(progress)
                         : changes.perform(delete, requester.preauthorized(), onlyIfEmpty)
                                 .map(outcome -> new Progress(0, 0, outcome.result() instanceof Done)));
     }
 
-    private Future<Progress> await(List<QueuePart> parts, int looks) {
+    private Future<Progress> await(List<QueuePart> parts, int pollsLeft) {
         return count(parts)
-                .compose(progress -> looks == 0 || progress.remaining <= progress.delayed
+                .compose(progress -> pollsLeft == 0 || progress.remaining <= progress.delayed
                         ? Future.succeededFuture(progress)
-                        : vertx.timer(LOOK_MS).compose(later -> await(parts, looks - 1)));
+                        : vertx.timer(POLL_MS).compose(later -> await(parts, pollsLeft - 1)));
     }
 
     /** Counts the source's messages. It uses a survey, which also includes messages that are still in outboxes. */

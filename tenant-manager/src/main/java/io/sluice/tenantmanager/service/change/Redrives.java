@@ -293,6 +293,6 @@ public record Redrives(DataShards shards) {
                 denial,
                 requester -> Future.succeededFuture(Optional.ofNullable(invalid)),
                 null,
-                ShardChanges.answered(from.group(), act));
+                ShardChanges.refusingIfUnavailable(from.group(), act));
     }
 }

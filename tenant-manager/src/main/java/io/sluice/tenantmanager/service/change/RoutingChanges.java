@@ -86,7 +86,7 @@ public final class RoutingChanges {
                                     ChangeRoutingCommand.of(change, onlyRepeats).forGroup(tenant.id(), group.id())));
                     String denial = deniedAnew(requester, group.name(), change);
                     return sender.sendUnless(denial)
-                            .compose(answer -> spread(group, change).map(answer))
+                            .compose(answer -> syncPartitionPolicies(group, change).map(answer))
                             .map(answer -> denial != null && answer.refusal() == ErrorCode.FORBIDDEN
                                     ? DirectResult.of(new Refused(Reason.FORBIDDEN, "", denial))
                                     : made(answer))
@@ -99,7 +99,7 @@ public final class RoutingChanges {
      * Copies a change of a policy to the partitions in sibling groups. A partition that does not respond now gets its
      * policy later from {@code PartitionUpkeep}.
      */
-    private Future<Void> spread(GroupRecord group, RoutingChange change) {
+    private Future<Void> syncPartitionPolicies(GroupRecord group, RoutingChange change) {
         return change.feature() == FormatFeature.POLICIES
                 ? PartitionCalls.withTimeout(group, definitions.syncPolicies(group.id(), false))
                         .otherwiseEmpty()
@@ -109,22 +109,22 @@ public final class RoutingChanges {
     /**
      * Returns the order for a client's change, whose command the client's gateway sends.
      *
-     * @param told receives the shard's response
+     * @param onResponse receives the shard's response
      */
     public ChangeOrder ofClient(
             String tenant,
             String group,
             RoutingChange change,
             RoutingGuard.Sender sender,
-            Consumer<RoutingGuard.Answer> told) {
+            Consumer<RoutingGuard.Answer> onResponse) {
         return new Direct(
                 note(tenant, group, change),
                 key -> RoutingAccess.denied(key, group, change),
                 null,
                 null,
                 requester -> sender.sendUnless(deniedAnew(requester, group, change))
-                        .onSuccess(told::accept)
-                        .map(answer -> answer.changed() && lasts(tenant, group, change)
+                        .onSuccess(onResponse::accept)
+                        .map(answer -> answer.changed() && isAudited(tenant, group, change)
                                 ? DirectResult.CHANGED
                                 : DirectResult.UNRECORDED));
     }
@@ -139,7 +139,7 @@ public final class RoutingChanges {
      * Earlier format versions record none, because their shards cannot distinguish a change from the declarations that
      * clients repeat at each start.
      */
-    private boolean lasts(String tenantName, String group, RoutingChange change) {
+    private boolean isAudited(String tenantName, String group, RoutingChange change) {
         TenantRecord tenant = state.tenant(tenantName);
         if (tenant == null || !state.has(FormatFeature.GUARDED_CHANGES)) {
             return false;

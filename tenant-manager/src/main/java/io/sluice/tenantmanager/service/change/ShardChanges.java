@@ -207,7 +207,7 @@ public final class ShardChanges {
                 managing(parts),
                 null,
                 null,
-                answered(
+                refusingIfUnavailable(
                         parts.get(0).group(),
                         () -> PartitionCalls.each(
                                         parts,
@@ -237,7 +237,7 @@ public final class ShardChanges {
                 managing(List.of(target)),
                 null,
                 null,
-                answered(
+                refusingIfUnavailable(
                         target.group(),
                         () -> PartitionCalls.withTimeout(
                                         target.group(),
@@ -258,7 +258,7 @@ public final class ShardChanges {
                 managing(parts),
                 null,
                 requester -> consequences.ofSeek(tenant.name(), parts, name, to, requester),
-                answered(
+                refusingIfUnavailable(
                         parts.get(0).group(),
                         () -> PartitionCalls.each(
                                         parts,
@@ -287,7 +287,7 @@ public final class ShardChanges {
                 managing(parts),
                 null,
                 null,
-                answered(
+                refusingIfUnavailable(
                         parts.get(0).group(),
                         () -> PartitionCalls.each(
                                         parts, part -> shards.tell(part.group().shard(), command.apply(part)))
@@ -354,7 +354,7 @@ public final class ShardChanges {
                 managing(List.of(part)),
                 null,
                 null,
-                answered(
+                refusingIfUnavailable(
                         group,
                         () -> shards.truncate(
                                         group.shard(),
@@ -385,7 +385,7 @@ public final class ShardChanges {
                 key -> ChangePermissions.deniedManage(key, home.name(), "*"),
                 null,
                 null,
-                answered(
+                refusingIfUnavailable(
                         home,
                         () -> new TransactionReader(state, shards)
                                 .open(home, id)
@@ -441,7 +441,7 @@ public final class ShardChanges {
                 key -> ChangePermissions.deniedManage(key, group.name(), local.managed),
                 null,
                 forecast,
-                answered(
+                refusingIfUnavailable(
                         group,
                         () -> PartitionCalls.withTimeout(group, shards.tell(group.shard(), command))
                                 .map(refusal -> refusal.isPresent() ? unknown : DirectResult.CHANGED)));
@@ -467,7 +467,7 @@ public final class ShardChanges {
                 key, first.group().name(), first.queue().name());
     }
 
-    static Function<Requester, Future<DirectResult>> answered(GroupRecord group, Supplier<Future<DirectResult>> act) {
+    static Function<Requester, Future<DirectResult>> refusingIfUnavailable(GroupRecord group, Supplier<Future<DirectResult>> act) {
         return requester -> act.get().otherwise(failure -> DirectResult.of(requester.shardUnavailable(group, failure)));
     }
 }

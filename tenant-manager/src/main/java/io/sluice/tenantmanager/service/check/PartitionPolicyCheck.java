@@ -53,14 +53,14 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
 
     /** @param inherits whether partitions take policies in the cluster's format version */
     private static @Nullable String problem(
-            GroupRecord group, List<QueueRecord> divided, List<PolicySpec> policies, boolean inherits) {
+            GroupRecord group, List<QueueRecord> partitioned, List<PolicySpec> policies, boolean inherits) {
         long steps = 0;
         for (PolicySpec policy : policies) {
             if (inherits && !policy.definition().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.label())) {
                 continue;
             }
             NamePattern pattern = NamePattern.compile(policy.pattern());
-            for (QueueRecord queue : divided) {
+            for (QueueRecord queue : partitioned) {
                 QueueOptions own = queue.options();
                 String name = queue.role().policyName(queue.name(), own);
                 // A merge source ignores a policy that does not fit.
@@ -69,7 +69,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                 }
                 steps += (pattern.stateCount() + 1L) * name.length();
                 if (steps > MAX_STEPS) {
-                    return "policies of group '" + group.name() + "' are too complex to compare with " + divided.size()
+                    return "policies of group '" + group.name() + "' are too complex to compare with " + partitioned.size()
                             + " queues with partitions: shorten their patterns";
                 }
                 if (pattern.isFoundIn(name)
@@ -99,13 +99,13 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
             return outcome;
         }
         for (GroupRecord group : before.homeGroups().values()) {
-            List<QueueRecord> divided = after.groups().getOrDefault(group.name(), group).queues().values().stream()
+            List<QueueRecord> partitioned = after.groups().getOrDefault(group.name(), group).queues().values().stream()
                     .filter(queue -> queue.partitions() > 1
-                            && isNews(queue, group.queues().get(queue.name()), inherits))
+                            && needsCheck(queue, group.queues().get(queue.name()), inherits))
                     .toList();
-            if (group.ready() && !divided.isEmpty()) {
+            if (group.ready() && !partitioned.isEmpty()) {
                 outcome = outcome.compose(earlier ->
-                        earlier.isPresent() ? Future.succeededFuture(earlier) : check(group, divided, requester));
+                        earlier.isPresent() ? Future.succeededFuture(earlier) : check(group, partitioned, requester));
             }
         }
         return outcome;
@@ -123,7 +123,7 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
      * Returns whether the queue needs the check: it gets partitions, or may now get another policy or need its policy's
      * dead-letter exchange.
      */
-    private static boolean isNews(QueueRecord queue, @Nullable QueueRecord before, boolean inherits) {
+    private static boolean needsCheck(QueueRecord queue, @Nullable QueueRecord before, boolean inherits) {
         if (before == null || before.partitions() == 1) {
             return true;
         }
@@ -132,8 +132,8 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                         || !before.deadLetterQueue().equals(queue.deadLetterQueue()));
     }
 
-    private static @Nullable String problem(GroupRecord group, List<QueueRecord> divided, HomePolicies policies) {
-        for (QueueRecord queue : divided) {
+    private static @Nullable String problem(GroupRecord group, List<QueueRecord> partitioned, HomePolicies policies) {
+        for (QueueRecord queue : partitioned) {
             // An undeleted queue is restored as it was, since putting the policy again could drop its messages.
             boolean returns = ControlState.indexOf(queue.id()) < queue.revision()
                     && !group.queues().containsKey(queue.name());
@@ -144,14 +144,14 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                         + " put the policy again first";
             }
         }
-        return problem(group, divided, policies.all(), true);
+        return problem(group, partitioned, policies.all(), true);
     }
 
-    private Future<Optional<Refused>> check(GroupRecord group, List<QueueRecord> divided, Requester requester) {
+    private Future<Optional<Refused>> check(GroupRecord group, List<QueueRecord> partitioned, Requester requester) {
         Future<Optional<String>> problem = control.state().has(FormatFeature.PARTITION_POLICIES)
-                ? HomePolicies.read(shards, group, policies -> Optional.ofNullable(problem(group, divided, policies)))
+                ? HomePolicies.read(shards, group, policies -> Optional.ofNullable(problem(group, partitioned, policies)))
                 : GroupPolicies.all(shards, group)
-                        .map(policies -> Optional.ofNullable(problem(group, divided, policies, false)));
+                        .map(policies -> Optional.ofNullable(problem(group, partitioned, policies, false)));
         return problem.map(found -> found.map(why -> Refused.conflict("partitions", why)))
                 .otherwise(failure -> Optional.of(requester.shardUnavailable(group, failure)));
     }

@@ -43,7 +43,7 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
      */
     private static final long NEXT_REPORT_MS = 2_500;
 
-    private record Returning(long bytes, long temporaryQueues) {}
+    private record Restored(long bytes, long temporaryQueues) {}
 
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
@@ -97,7 +97,7 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
                             found.stream().mapToLong(SubscriptionSurvey::bytes).sum();
                     return refused.isPresent() || requester.key() == null
                             ? Future.succeededFuture(refused)
-                            : byNextReport(() -> excess(tenant, item, new Returning(bytes, 0))
+                            : byNextReport(() -> excess(tenant, item, new Restored(bytes, 0))
                                     .or(() -> beyondSubscriptions(tenant, item)));
                 })
                 .otherwise(failure -> Optional.of(requester.shardUnavailable(item.home(), failure)));
@@ -123,12 +123,12 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
         int more = TenantCounts.weight(
                 Selector.parse(Objects.requireNonNull(item.subscription()).where()));
         return shards.census(tenant.id())
-                .filter(held -> held.counts().subscriptions() + more > held.mostSubscriptions())
-                .map(held -> Refused.quota(
+                .filter(census -> census.counts().subscriptions() + more > census.mostSubscriptions())
+                .map(census -> Refused.quota(
                         "subscriptions",
-                        "tenant '" + tenant.name() + "' may have " + held.mostSubscriptions()
+                        "tenant '" + tenant.name() + "' may have " + census.mostSubscriptions()
                                 + " subscriptions (groups.maxSubscriptionsPerTenant), and "
-                                + held.counts().subscriptions()
+                                + census.counts().subscriptions()
                                 + " are in use: delete one, or ask the operator to undelete it"));
     }
 
@@ -136,7 +136,7 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
      * Counts the item's bytes and temporary queues in the shards. The stored count may be too low, since messages can
      * arrive between that count and the deletion itself.
      */
-    private Future<Returning> count(TenantRecord tenant, DeletedItem item) {
+    private Future<Restored> count(TenantRecord tenant, DeletedItem item) {
         Surveys surveys = new Surveys(control.state(), shards);
         KeptContents counted = item.contents();
         return PartitionCalls.each(
@@ -149,7 +149,7 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
                 .map(found -> found.stream()
                         .flatMap(survey -> survey.queues().stream())
                         .toList())
-                .map(rows -> new Returning(
+                .map(rows -> new Restored(
                         // A node of format 4 has no row for a deleted queue.
                         rows.isEmpty() && counted != null
                                 ? counted.bytes()
@@ -163,18 +163,18 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
         return LocalQueueIds.isLocal(row.queueId()) && !DelayHeader.isDelayQueue(row.name());
     }
 
-    private Optional<Refused> excess(TenantRecord tenant, DeletedItem item, Returning returning) {
+    private Optional<Refused> excess(TenantRecord tenant, DeletedItem item, Restored restored) {
         long stored = storedBytes.applyAsLong(tenant.id());
-        Optional<Refused> refused = excess(tenant, item, LimitName.STORAGE_BYTES, stored, returning.bytes);
-        if (refused.isPresent() || returning.temporaryQueues == 0) {
+        Optional<Refused> refused = excess(tenant, item, LimitName.STORAGE_BYTES, stored, restored.bytes);
+        if (refused.isPresent() || restored.temporaryQueues == 0) {
             return refused;
         }
         long queues = (long) tenant.queueCount()
                 + shards.census(tenant.id())
-                        .map(held -> held.counts().localQueues())
+                        .map(census -> census.counts().localQueues())
                         .orElse(0);
         return excess(
-                tenant, item, LimitName.QUEUES, queues, item.home().queues().size() + returning.temporaryQueues);
+                tenant, item, LimitName.QUEUES, queues, item.home().queues().size() + restored.temporaryQueues);
     }
 
     private Optional<Refused> excess(TenantRecord tenant, DeletedItem item, LimitName limit, long used, long more) {

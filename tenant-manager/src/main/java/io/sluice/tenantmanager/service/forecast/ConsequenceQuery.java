@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 /**
  * A request to the shard of one group that finds consequences of a change. It is sent only when {@code ask} is called.
  *
- * @param ifSilent what happens to the change if the shard does not respond
+ * @param ifUnavailable what happens to the change if the shard does not respond
  */
-record ConsequenceQuery(GroupRecord group, IfUnavailable ifSilent, Supplier<Future<List<Consequence>>> ask) {
+record ConsequenceQuery(GroupRecord group, IfUnavailable ifUnavailable, Supplier<Future<List<Consequence>>> ask) {
     /** The effect on the change if the shard does not respond. */
     enum IfUnavailable {
         /** The change goes ahead, since it hardly ever drops messages. */

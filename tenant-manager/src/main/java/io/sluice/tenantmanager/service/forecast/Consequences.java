@@ -81,25 +81,25 @@ public final class Consequences {
         if (!(result instanceof Done done) || before == null) {
             return Future.succeededFuture(new Forecast(result, List.of()));
         }
-        List<ConsequenceQuery> questions =
+        List<ConsequenceQuery> queries =
                 new ArrayList<>(routes.about(command, before).toList());
-        deletions.about(command, before).forEach(questions::add);
-        new DeferredNotes(control.state(), shards).about(command, before).forEach(questions::add);
+        deletions.about(command, before).forEach(queries::add);
+        new DeferredNotes(control.state(), shards).about(command, before).forEach(queries::add);
         List<Consequence> known = new ArrayList<>(deletions.known(command, before));
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));
             known.addAll(deletions.erasedByForm(after));
-            questions.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
-            questions.addAll(GrowthConsequences.about(shards, before, after));
-            questions.addAll(sinks.about(before, after));
-            questions.addAll(new MatchConsequences(surveys).about(before, after));
-            questions.addAll(new RefillConsequences(surveys).about(before, after));
-            questions.addAll(new UndeletionConsequences(surveys).about(command, after));
-            questions.addAll(aboutMoves(done, after));
+            queries.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
+            queries.addAll(GrowthConsequences.about(shards, before, after));
+            queries.addAll(sinks.about(before, after));
+            queries.addAll(new MatchConsequences(surveys).about(before, after));
+            queries.addAll(new RefillConsequences(surveys).about(before, after));
+            queries.addAll(new UndeletionConsequences(surveys).about(command, after));
+            queries.addAll(aboutMoves(done, after));
         }
         return displaced(command, before).compose(erased -> {
             known.addAll(erased);
-            return runQueries(new Forecast(result, known), questions, requester)
+            return runQueries(new Forecast(result, known), queries, requester)
                     .map(forecast -> new ShareConsequences(control.state().shares(), before).addTo(forecast, command));
         });
     }
@@ -118,17 +118,17 @@ public final class Consequences {
 
     /** Forecasts a valid change of exchanges, bindings or policies. */
     public Future<Forecast> ofRouting(GroupRecord group, RoutingChange change, Requester requester) {
-        List<ConsequenceQuery> questions =
+        List<ConsequenceQuery> queries =
                 new ArrayList<>(routes.ofRouting(group, change).toList());
         if (change instanceof RoutingChange.PutPolicy || change instanceof RoutingChange.DeletePolicy) {
-            questions.addAll(options.ofPolicy(group, change));
+            queries.addAll(options.ofPolicy(group, change));
         } else if (change instanceof RoutingChange.DeleteExchange delete
                 && control.state().has(FormatFeature.PLUG_IN_EXCHANGES)) {
             long delayQueueId = LocalQueueIds.of(group.id(), DelayHeader.queueOf(delete.name()));
-            questions.add(
+            queries.add(
                     deletions.ofQueue(group, delayQueueId, "delayed exchange " + group.name() + "/" + delete.name()));
         }
-        return runQueries(questions, requester);
+        return runQueries(queries, requester);
     }
 
     public Future<Forecast> ofDeletingTemporary(GroupRecord group, String queue, Requester requester) {
@@ -144,7 +144,7 @@ public final class Consequences {
         List<Consequence> all = new ArrayList<>(deletions.known(retire, tenant));
         return routes.about(retire, tenant)
                 .findAny()
-                .map(question -> question.ask().get())
+                .map(query -> query.ask().get())
                 .orElse(Future.succeededFuture(List.of()))
                 .otherwise(List.of(uncounted(retire.group())))
                 .map(all::addAll)
@@ -169,12 +169,12 @@ public final class Consequences {
     }
 
     /** Runs the queries for a change that the control shard does not decide, and returns their forecast. */
-    public static Future<Forecast> runQueries(List<ConsequenceQuery> questions, Requester requester) {
-        return runQueries(new Forecast(NO_DEFINITION, new ArrayList<>()), questions, requester);
+    public static Future<Forecast> runQueries(List<ConsequenceQuery> queries, Requester requester) {
+        return runQueries(new Forecast(NO_DEFINITION, new ArrayList<>()), queries, requester);
     }
 
-    private static Future<Forecast> runQueries(Forecast begun, List<ConsequenceQuery> questions, Requester requester) {
-        return Future.future(outcome -> askNext(new ArrayDeque<>(questions), begun, requester, outcome));
+    private static Future<Forecast> runQueries(Forecast begun, List<ConsequenceQuery> queries, Requester requester) {
+        return Future.future(outcome -> askNext(new ArrayDeque<>(queries), begun, requester, outcome));
     }
 
     /**
@@ -206,11 +206,11 @@ public final class Consequences {
                 left.stream().filter(each -> each.group().shard() == shard).toList();
         left.removeIf(each -> each.group().shard() == shard);
         skipped.stream()
-                .filter(each -> each.ifSilent() != ConsequenceQuery.IfUnavailable.PASS)
+                .filter(each -> each.ifUnavailable() != ConsequenceQuery.IfUnavailable.PASS)
                 .map(each -> each.group().name())
                 .distinct()
                 .forEach(group -> forecast.consequences().add(uncounted(group)));
-        return skipped.stream().noneMatch(each -> each.ifSilent() == ConsequenceQuery.IfUnavailable.REFUSE);
+        return skipped.stream().noneMatch(each -> each.ifUnavailable() == ConsequenceQuery.IfUnavailable.REFUSE);
     }
 
     private static Consequence uncounted(String group) {
@@ -219,17 +219,17 @@ public final class Consequences {
     }
 
     private List<ConsequenceQuery> aboutMoves(Done done, TenantRecord tenant) {
-        List<ConsequenceQuery> questions = new ArrayList<>();
+        List<ConsequenceQuery> queries = new ArrayList<>();
         Map<String, String> updates = new TreeMap<>();
         done.changes().forEach(change -> updates.put(change.what(), change.to()));
         for (GroupRecord group : tenant.groups().values()) {
             String storage = updates.get(Change.STORAGE_OF + group.name());
             if (group.ready() && (storage != null || updates.containsKey(Change.SHARD_OF + group.name()))) {
                 boolean toMemory = GroupStorage.MEMORY.label().equals(storage);
-                questions.add(new ConsequenceQuery(group, () -> ofMove(tenant, group, toMemory)));
+                queries.add(new ConsequenceQuery(group, () -> ofMove(tenant, group, toMemory)));
             }
         }
-        return questions;
+        return queries;
     }
 
     /**

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * does not include them, so the count of dropped messages would otherwise be surprising. Safe for any thread.
  */
 record DeferredNotes(ControlState state, DataShards shards) {
-    private static final int MAX_QUEUES_OF_A_QUESTION = 100;
+    private static final int QUEUES_PER_QUERY = 100;
 
     private record Counts(long scheduled, long prepared) {
         Counts plus(Collection<Report> reports) {
@@ -79,8 +79,8 @@ record DeferredNotes(ControlState state, DataShards shards) {
 
     private Future<Counts> count(GroupRecord group, List<QueueId> ids) {
         Future<Counts> all = Future.succeededFuture(new Counts(0, 0));
-        for (int from = 0; from < ids.size(); from += MAX_QUEUES_OF_A_QUESTION) {
-            List<QueueId> some = ids.subList(from, Math.min(ids.size(), from + MAX_QUEUES_OF_A_QUESTION));
+        for (int from = 0; from < ids.size(); from += QUEUES_PER_QUERY) {
+            List<QueueId> some = ids.subList(from, Math.min(ids.size(), from + QUEUES_PER_QUERY));
             all = all.compose(earlier -> Surveys.withTimeout(shards.stats(group.shard(), some))
                     .map(reports -> earlier.plus(reports.values())));
         }

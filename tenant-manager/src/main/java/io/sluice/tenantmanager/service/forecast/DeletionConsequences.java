@@ -173,13 +173,13 @@ record DeletionConsequences(Surveys surveys) {
                             row -> row.purgeable() - (Partitions.numberIn(purge.group()) == 0 ? row.forwarding() : 0),
                             sum -> purged(purge.group() + "/" + purge.queue(), sum)));
         } else if (command instanceof KeepingCommand.RetireSubscription retire) {
-            String wayBack = "sluice queue undelete " + tenant.name() + " " + retire.group() + "/" + retire.queue()
+            String undoCommand = "sluice queue undelete " + tenant.name() + " " + retire.group() + "/" + retire.queue()
                     + " --subscription " + retire.subscription().name();
             return about(
                     tenant.parts(retire.group(), retire.queue()),
                     parts -> ofSubscription(parts, retire.forGood())
                             .map(losses -> losses.stream()
-                                    .map(loss -> loss.undoneBy(wayBack))
+                                    .map(loss -> loss.undoneBy(undoCommand))
                                     .toList()));
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return about(tenant.parts(drop.group(), drop.queue()), parts -> ofSubscription(parts, drop));

@@ -41,7 +41,7 @@ final class GrowthConsequences {
      * which only the shard has.
      */
     static List<ConsequenceQuery> about(DataShards shards, TenantRecord before, TenantRecord after) {
-        List<ConsequenceQuery> questions = new ArrayList<>();
+        List<ConsequenceQuery> queries = new ArrayList<>();
         for (GroupRecord group : before.homeGroups().values()) {
             List<QueueRecord> topics = after.groups().getOrDefault(group.name(), group).queues().values().stream()
                     .filter(next -> next.form() == GroupForm.TOPIC
@@ -51,20 +51,20 @@ final class GrowthConsequences {
                                             .partitions())
                     .toList();
             if (!topics.isEmpty()) {
-                questions.add(new ConsequenceQuery(
+                queries.add(new ConsequenceQuery(
                         group,
                         () -> HomePolicies.read(
                                 shards,
                                 group,
                                 policies -> topics.stream()
-                                        .flatMap(topic -> ofBounds(group, topic, policies).stream())
+                                        .flatMap(topic -> ofLengthLimits(group, topic, policies).stream())
                                         .toList())));
             }
         }
-        return questions;
+        return queries;
     }
 
-    private static List<Consequence> ofBounds(GroupRecord group, QueueRecord topic, HomePolicies policies) {
+    private static List<Consequence> ofLengthLimits(GroupRecord group, QueueRecord topic, HomePolicies policies) {
         PolicySpec policy = policies.choose(topic, topic.options());
         QueueOptions options = policy == null ? topic.options() : policy.over(topic.options());
         if (options.get(QueueOption.MAX_MESSAGES) == 0 && options.get(QueueOption.MAX_BYTES) == 0) {

@@ -63,7 +63,7 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         GroupRecord group = source.group();
         QueueRecord defined = group.queues().get(successor);
         long targetId = defined == null ? LocalQueueIds.of(group.id(), successor) : defined.id();
-        Future<QueueSurvey> held = begins
+        Future<QueueSurvey> sourceSurvey = begins
                 ? surveys.afterUndelete(source, successor)
                 : surveys.one(group, source.queue().id());
         Future<QueueSurvey> target = surveys.one(group, targetId);
@@ -71,8 +71,8 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         Future<Optional<LocalsPage.TemporaryQueueRow>> local = defined == null
                 ? TemporaryQueueLookup.find(surveys.state(), surveys.shards(), group, successor)
                 : Future.succeededFuture(Optional.empty());
-        return Future.all(held, target, ownTtl, local)
-                .map(all -> new ShardFacts(held.result(), target.result(), ownTtl.result(), local.result()))
+        return Future.all(sourceSurvey, target, ownTtl, local)
+                .map(all -> new ShardFacts(sourceSurvey.result(), target.result(), ownTtl.result(), local.result()))
                 .compose(facts -> HomePolicies.read(
                         surveys.shards(), sources.get(0).group(), policies -> list(source, facts, policies)));
     }

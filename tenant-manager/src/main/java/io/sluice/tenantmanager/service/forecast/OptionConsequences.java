@@ -48,7 +48,7 @@ record OptionConsequences(Surveys surveys) {
 
     /** @param undeletes whether the added queues have messages of their own */
     List<ConsequenceQuery> about(TenantRecord before, TenantRecord after, boolean undeletes) {
-        List<ConsequenceQuery> questions = new ArrayList<>();
+        List<ConsequenceQuery> queries = new ArrayList<>();
         for (GroupRecord group : before.groups().values()) {
             List<QueueSurvey.Proposed> changed = new ArrayList<>();
             Map<String, QueueOptions> added = new TreeMap<>();
@@ -58,27 +58,27 @@ record OptionConsequences(Surveys surveys) {
                 if (queue == null) {
                     added.put(next.name(), next.options());
                 } else if (queue.ready() && next.form() != queue.form()) {
-                    questions.add(new ConsequenceQuery(
-                            group, ConsequenceQuery.IfUnavailable.REFUSE, () -> ofForm(group, queue, next)));
+                    queries.add(new ConsequenceQuery(
+                            group, ConsequenceQuery.IfUnavailable.REFUSE, () -> ofQueueType(group, queue, next)));
                 } else if (queue.ready() && differ(queue.options(), next.options())) {
                     changed.add(QueueSurvey.Proposed.of(queue.id(), next.options()));
                 }
                 if (queue != null && queue.ready() && compactsMore(queue.options(), next.options())) {
-                    questions.add(new ConsequenceQuery(
+                    queries.add(new ConsequenceQuery(
                             group,
                             () -> surveys.one(group, queue.id()).map(found -> compacted(group, found.queues()))));
                 }
             }
             if (!changed.isEmpty()) {
-                questions.add(new ConsequenceQuery(
+                queries.add(new ConsequenceQuery(
                         group, () -> surveys.some(group, changed).map(found -> excess(group, found))));
             }
             if (!added.isEmpty() && group.ready() && !group.holdsPartitions()) {
-                questions.add(new ConsequenceQuery(
-                        group, ConsequenceQuery.IfUnavailable.PASS, () -> ofLocals(group, added, undeletes)));
+                queries.add(new ConsequenceQuery(
+                        group, ConsequenceQuery.IfUnavailable.PASS, () -> ofTemporaryQueues(group, added, undeletes)));
             }
         }
-        return questions;
+        return queries;
     }
 
     private static boolean compactsMore(QueueOptions before, QueueOptions after) {
@@ -123,13 +123,13 @@ record OptionConsequences(Surveys surveys) {
                 .toList();
     }
 
-    private Future<List<Consequence>> ofForm(GroupRecord group, QueueRecord queue, QueueRecord next) {
+    private Future<List<Consequence>> ofQueueType(GroupRecord group, QueueRecord queue, QueueRecord next) {
         return surveys.inbound(group)
-                .compose(arrivals -> ofForm(new QueuePart(group, queue), next, arrivals.at(queue.id())))
-                .compose(known -> withPolicyOfForm(known, group, next));
+                .compose(arrivals -> ofQueueType(new QueuePart(group, queue), next, arrivals.at(queue.id())))
+                .compose(known -> withPolicyOfQueueType(known, group, next));
     }
 
-    private Future<List<Consequence>> ofForm(QueuePart part, QueueRecord next, QueueSurvey.Arriving arriving) {
+    private Future<List<Consequence>> ofQueueType(QueuePart part, QueueRecord next, QueueSurvey.Arriving arriving) {
         DataShards shards = surveys.shards();
         GroupRecord group = part.group();
         return shards.stats(group.shard(), group.id(), next.id())
@@ -146,7 +146,7 @@ record OptionConsequences(Surveys surveys) {
     }
 
     /** Adds the losses by a policy, since another policy may apply to the new queue type. */
-    private Future<List<Consequence>> withPolicyOfForm(List<Consequence> known, GroupRecord group, QueueRecord next) {
+    private Future<List<Consequence>> withPolicyOfQueueType(List<Consequence> known, GroupRecord group, QueueRecord next) {
         return !surveys.isExact() || known.stream().anyMatch(Consequence::drops)
                 ? Future.succeededFuture(known)
                 : surveys.some(group, List.of(QueueSurvey.Proposed.of(next.id(), next.options())))
@@ -154,7 +154,7 @@ record OptionConsequences(Surveys surveys) {
                                 .toList());
     }
 
-    private Future<List<Consequence>> ofLocals(GroupRecord group, Map<String, QueueOptions> added, boolean undeletes) {
+    private Future<List<Consequence>> ofTemporaryQueues(GroupRecord group, Map<String, QueueOptions> added, boolean undeletes) {
         List<QueueSurvey.Proposed> namesakes = added.entrySet().stream()
                 .map(each -> QueueSurvey.Proposed.of(LocalQueueIds.of(group.id(), each.getKey()), each.getValue()))
                 .toList();
@@ -226,7 +226,7 @@ record OptionConsequences(Surveys surveys) {
     private List<Consequence> replaced(
             GroupRecord group, QueueSurvey.Surveyed local, QueueOptions defined, boolean undeletes) {
         String subject = address(group, local) + ": ";
-        String held = "the temporary queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
+        String description = "the temporary queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
         QueueOptions own = local.ownOptions();
         if (undeletes
                 || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
@@ -244,7 +244,7 @@ record OptionConsequences(Surveys surveys) {
                         + plural(local.messages(), "message") + ", to " + QueueSurvey.replacedName(local.name())
                         + ", where they stay for 7 days; its bindings and consumers end; " + remedy));
             }
-            return List.of(Consequence.loss(subject + "deletes " + held + "; " + remedy, local.messages())
+            return List.of(Consequence.loss(subject + "deletes " + description + "; " + remedy, local.messages())
                     .needingForce());
         }
         List<Consequence> found = new ArrayList<>(excess(group, local));
@@ -253,7 +253,7 @@ record OptionConsequences(Surveys surveys) {
         }
         found.add(
                 0,
-                Consequence.note(subject + "takes over " + held
+                Consequence.note(subject + "takes over " + description
                         + "; it no longer ends by itself, and its consumers must subscribe again"));
         String lost = ARGUMENTS.stream()
                 .filter(option -> isSet(own, option) && !isSet(defined, option))

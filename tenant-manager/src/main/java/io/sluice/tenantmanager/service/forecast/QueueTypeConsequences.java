@@ -27,9 +27,9 @@ final class QueueTypeConsequences {
     private final QueueOptions before;
     private final QueueOptions after;
     private final QueueStats stats;
-    private final long held;
+    private final long stored;
 
-    private final long heldBytes;
+    private final long storedBytes;
 
     /** The part of {@code stored} that waits in outboxes. Any subscription may get these messages. */
     private final long waiting;
@@ -57,11 +57,11 @@ final class QueueTypeConsequences {
         boolean retains =
                 before.get(QueueOption.FORM) == GroupForm.STREAM || before.get(QueueOption.FORM) == GroupForm.STATE;
         this.waiting = Math.max(arriving.messages(), details.figures().getOrDefault("refilling", 0L));
-        this.heldBytes = stats.bytes() + arriving.bytes();
+        this.storedBytes = stats.bytes() + arriving.bytes();
         long entered = before.get(QueueOption.FORM) == GroupForm.STREAM
                 ? details.streamMessages()
                 : stats.ready() + stats.delayed() + (retains ? 0 : stats.unacked());
-        this.held = entered + waiting;
+        this.stored = entered + waiting;
         this.deferred = details.figures().getOrDefault(QueueDetails.SCHEDULED, 0L)
                 + details.figures().getOrDefault(QueueDetails.PREPARED, 0L);
     }
@@ -70,16 +70,16 @@ final class QueueTypeConsequences {
         GroupForm from = before.get(QueueOption.FORM);
         GroupForm to = after.get(QueueOption.FORM);
         boolean inPlace = from != GroupForm.STATE && to != GroupForm.STATE;
-        note("changes from " + from + " to " + to + " with " + plural(held, "message") + " and "
+        note("changes from " + from + " to " + to + " with " + plural(stored, "message") + " and "
                 + plural(stats.consumers(), "consumer"));
         if (!inPlace) {
             note("consumers subscribe again, and may get a message a second time");
         }
         if (from == GroupForm.WORK) {
-            note("consumers that name no subscription share the durable subscription '" + standard() + "'");
+            note("consumers that name no subscription share the durable subscription '" + defaultSubscription() + "'");
             note("consumers that have a selector are closed");
             if (inPlace && declaresMatchOfDefault()) {
-                note("subscription '" + standard() + "' gets every message, whatever this request declares for it:"
+                note("subscription '" + defaultSubscription() + "' gets every message, whatever this request declares for it:"
                         + " declare it with '#' now, and give it its filter and selector in a later request");
             }
         }
@@ -97,7 +97,7 @@ final class QueueTypeConsequences {
                                 + " list and decide them first");
             }
             // This applies even to an empty queue: its producers may fill it before the change arrives.
-            loss(held, "messages without a message key, and all but the newest of each message key, are dropped");
+            loss(stored, "messages without a message key, and all but the newest of each message key, are dropped");
             note("publishes without a message key are rejected, and subscriptions with a selector are deleted");
         } else if (from == GroupForm.STREAM) {
             releasedHistory(to);
@@ -106,20 +106,20 @@ final class QueueTypeConsequences {
         }
         // A work queue's messages become a durable subscription, whose unacked messages no limit then removes.
         if (from != GroupForm.WORK || to != GroupForm.STREAM || !after.get(QueueOption.KEEP_UNACKED)) {
-            bounds(to);
+            checkLimits(to);
         }
         return found;
     }
 
     private boolean declaresMatchOfDefault() {
-        String filter = after.get(QueueOption.SUBSCRIPTIONS).entries().getOrDefault(standard(), "");
-        String where = after.get(QueueOption.SELECTORS).entries().getOrDefault(standard(), "");
+        String filter = after.get(QueueOption.SUBSCRIPTIONS).entries().getOrDefault(defaultSubscription(), "");
+        String where = after.get(QueueOption.SELECTORS).entries().getOrDefault(defaultSubscription(), "");
         return !where.isEmpty() || !filter.isEmpty() && !filter.equals(KeyFilter.ALL);
     }
 
     private void deletedSubscriptions() {
         List<SubscriptionStats> others = subscriptions.stream()
-                .filter(each -> !each.name().equals(standard()))
+                .filter(each -> !each.name().equals(defaultSubscription()))
                 .toList();
 
         others.stream()
@@ -135,13 +135,13 @@ final class QueueTypeConsequences {
         long unnamed = stats.consumers()
                 - subscriptions.stream().mapToLong(SubscriptionStats::consumers).sum();
         if (unnamed > 0) {
-            loss(held, "the private subscriptions of " + plural(unnamed, "consumer") + " are deleted");
+            loss(stored, "the private subscriptions of " + plural(unnamed, "consumer") + " are deleted");
         }
         // A subscription may be made before the change arrives. Only one that stays and takes all has its messages too.
-        if (subscriptions.stream().noneMatch(each -> each.name().equals(standard()) && takesAll(each))) {
+        if (subscriptions.stream().noneMatch(each -> each.name().equals(defaultSubscription()) && takesAll(each))) {
             loss(
-                    held,
-                    "found no subscription '" + standard() + "' that takes all messages, so those that only others"
+                    stored,
+                    "found no subscription '" + defaultSubscription() + "' that takes all messages, so those that only others"
                             + " get until the change are dropped: check defaultSubscription");
         }
     }
@@ -152,7 +152,7 @@ final class QueueTypeConsequences {
 
     private void widenedSubscription() {
         subscriptions.stream()
-                .filter(each -> each.name().equals(standard()))
+                .filter(each -> each.name().equals(defaultSubscription()))
                 .filter(each ->
                         !each.filter().equals(KeyFilter.ALL) || !each.where().isEmpty())
                 .forEach(each -> note("subscription '" + each.name()
@@ -162,19 +162,19 @@ final class QueueTypeConsequences {
     private void releasedHistory(GroupForm to) {
         long kept = subscriptions.stream()
                 .filter(QueueTypeConsequences::takesAll)
-                .filter(each -> to != GroupForm.WORK || each.name().equals(standard()))
+                .filter(each -> to != GroupForm.WORK || each.name().equals(defaultSubscription()))
                 .mapToLong(this::unsettled)
                 .max()
                 .orElse(0);
-        if (held > kept) {
-            loss(held - kept, "its history of about " + plural(held - kept, "message") + " is dropped");
+        if (stored > kept) {
+            loss(stored - kept, "its history of about " + plural(stored - kept, "message") + " is dropped");
         }
     }
 
     private void unroutedValues() {
         boolean taken = subscriptions.stream().anyMatch(each -> each.durable() && takesAll(each));
         if (!taken) {
-            loss(held, "values that no durable subscription matches are dropped");
+            loss(stored, "values that no durable subscription matches are dropped");
         }
     }
 
@@ -183,10 +183,10 @@ final class QueueTypeConsequences {
                 && subscription.where().isEmpty();
     }
 
-    private void bounds(GroupForm to) {
+    private void checkLimits(GroupForm to) {
         if (after.get(QueueOption.OVERFLOW) == OverflowPolicy.DROP_OLDEST) {
-            exceeds(QueueOption.MAX_MESSAGES, held);
-            exceeds(QueueOption.MAX_BYTES, heldBytes);
+            exceeds(QueueOption.MAX_MESSAGES, stored);
+            exceeds(QueueOption.MAX_BYTES, storedBytes);
             if (before.get(QueueOption.OVERFLOW) != OverflowPolicy.DROP_OLDEST) {
                 note("once it is full, it drops its oldest messages, also unread ones");
             }
@@ -194,18 +194,18 @@ final class QueueTypeConsequences {
         exceeds(to == GroupForm.STREAM ? QueueOption.MAX_AGE_MS : QueueOption.TTL_MS, stats.oldestAgeMs());
     }
 
-    private void exceeds(QueueOption<Long> bound, long now) {
-        if (after.get(bound) > 0 && now > after.get(bound)) {
-            boolean byAge = bound == QueueOption.TTL_MS || bound == QueueOption.MAX_AGE_MS;
-            long count = byAge ? held : QueueSurvey.overflowing(after, held, heldBytes);
+    private void exceeds(QueueOption<Long> limit, long now) {
+        if (after.get(limit) > 0 && now > after.get(limit)) {
+            boolean byAge = limit == QueueOption.TTL_MS || limit == QueueOption.MAX_AGE_MS;
+            long count = byAge ? stored : QueueSurvey.overflowing(after, stored, storedBytes);
             loss(
                     count,
-                    "its oldest messages are dropped, since " + now + " is over " + bound + "=" + after.get(bound)
-                            + ": up to " + count + " of " + held);
+                    "its oldest messages are dropped, since " + now + " is over " + limit + "=" + after.get(limit)
+                            + ": up to " + count + " of " + stored);
         }
     }
 
-    private String standard() {
+    private String defaultSubscription() {
         return after.get(QueueOption.DEFAULT_SUBSCRIPTION);
     }
 

@@ -23,24 +23,24 @@ import java.util.regex.Pattern;
  */
 record SinkConsequences(DataShards shards) {
     private static final Pattern CHECKPOINT = Pattern.compile("([a-z0-9-]{1,40})\\.[0-9a-f]{12,16}");
-    private static final int AT_ONCE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
     private static final int MAX_NAMED = 5;
 
     List<ConsequenceQuery> about(TenantRecord before, TenantRecord after) {
-        List<ConsequenceQuery> questions = new ArrayList<>();
+        List<ConsequenceQuery> queries = new ArrayList<>();
         for (GroupRecord group : before.homeGroups().values()) {
             List<QueueRecord> positions = group.queues().values().stream()
                     .filter(queue -> queue.ready() && queue.form() == GroupForm.STATE && queue.partitions() == 1)
                     .toList();
             List<QueueRecord> stopping = positions.isEmpty() ? List.of() : stopping(group, after);
             if (!stopping.isEmpty()) {
-                questions.add(new ConsequenceQuery(
+                queries.add(new ConsequenceQuery(
                         group,
                         ConsequenceQuery.IfUnavailable.PASS,
                         () -> Surveys.withTimeout(stopped(group, positions, stopping))));
             }
         }
-        return questions;
+        return queries;
     }
 
     /** Returns the new records of the unpartitioned queues that get partitions or another queue type. */
@@ -96,12 +96,12 @@ record SinkConsequences(DataShards shards) {
 
     private Future<Void> eachInUse(
             GroupRecord group, QueueRecord queue, String after, Consumer<SubscriptionStats> visitor) {
-        return shards.subscriptions(group.shard(), group.id(), queue.id(), after, AT_ONCE)
+        return shards.subscriptions(group.shard(), group.id(), queue.id(), after, PAGE_SIZE)
                 .compose(page -> {
                     page.stream().filter(each -> each.consumers() > 0).forEach(visitor);
-                    return page.size() < AT_ONCE
+                    return page.size() < PAGE_SIZE
                             ? Future.succeededFuture()
-                            : eachInUse(group, queue, page.get(AT_ONCE - 1).name(), visitor);
+                            : eachInUse(group, queue, page.get(PAGE_SIZE - 1).name(), visitor);
                 });
     }
 

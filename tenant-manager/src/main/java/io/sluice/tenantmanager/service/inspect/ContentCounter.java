@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * Counts the messages and bytes that a tenant stores, with one request to a data shard at a time. Safe for any thread.
  */
 public final class ContentCounter {
-    private static final int QUEUES_A_QUESTION = 100;
+    private static final int QUEUES_PER_QUERY = 100;
     private static final long WAIT_MS = 3_000;
 
     private final ControlState state;
@@ -107,7 +107,7 @@ public final class ContentCounter {
         if (ids.isEmpty()) {
             return Future.succeededFuture(before);
         }
-        int end = Math.min(ids.size(), QUEUES_A_QUESTION);
+        int end = Math.min(ids.size(), QUEUES_PER_QUERY);
         return shards.stats(group.shard(), ids.subList(0, end))
                 .compose(reports -> addReports(before, group, reports))
                 .compose(sum -> addQueues(sum, group, ids.subList(end, ids.size())));
@@ -146,7 +146,7 @@ public final class ContentCounter {
     }
 
     private Future<TenantContents> addLocals(TenantContents before, GroupRecord group, String after) {
-        LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION);
+        LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, QUEUES_PER_QUERY);
         return shards.ask(group.shard(), ShardQuestion.LOCALS, query)
                 .map(LocalsPage::queues)
                 .compose(rows -> {
@@ -154,7 +154,7 @@ public final class ContentCounter {
                     for (LocalsPage.TemporaryQueueRow row : rows) {
                         sum = sum.plus(row.waiting() + row.unacked(), row.bytes());
                     }
-                    return rows.size() < QUEUES_A_QUESTION
+                    return rows.size() < QUEUES_PER_QUERY
                             ? Future.succeededFuture(sum)
                             : addLocals(sum, group, rows.get(rows.size() - 1).name());
                 });

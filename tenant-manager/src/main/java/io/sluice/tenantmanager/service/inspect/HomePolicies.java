@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * by the same rules as the machine uses for partition 0. It needs format version 5. Immutable.
  */
 public final class HomePolicies {
-    private static final int AT_ONCE = 200;
+    private static final int PAGE_SIZE = 200;
 
     private final List<Ranked> ranked;
     private final boolean everHadAny;
@@ -57,7 +57,7 @@ public final class HomePolicies {
     }
 
     private static Future<HomePolicies> pages(DataShards shards, GroupRecord home, long afterId, List<Ranked> found) {
-        PolicyPage.Query query = new PolicyPage.Query(home.id(), afterId, AT_ONCE);
+        PolicyPage.Query query = new PolicyPage.Query(home.id(), afterId, PAGE_SIZE);
         return PartitionCalls.withTimeout(home, shards.ask(home.shard(), ShardQuestion.HOME_POLICIES, query))
                 .compose(page -> {
                     // A new group has no policy yet. If a ready group is missing, it has just moved.
@@ -67,9 +67,9 @@ public final class HomePolicies {
                     List<RoutingPage.Item> items = page.policies().items();
                     items.forEach(item -> found.add(new Ranked(
                             ((RoutingChange.PutPolicy) item.decoded()).policy(), item.id() >= page.firstReachingId())));
-                    return items.size() < AT_ONCE
+                    return items.size() < PAGE_SIZE
                             ? Future.succeededFuture(new HomePolicies(found, page.lastId() > 0))
-                            : pages(shards, home, items.get(AT_ONCE - 1).id(), found);
+                            : pages(shards, home, items.get(PAGE_SIZE - 1).id(), found);
                 });
     }
 

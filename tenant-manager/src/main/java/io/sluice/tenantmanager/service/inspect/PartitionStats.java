@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 /** Reads the statistics of partitions and of their subscriptions from the shards. Safe for any thread. */
 public record PartitionStats(DataShards shards) {
     /** The maximum number of queues in one query, since each query blocks its shard briefly. */
-    private static final int AT_ONCE = 100;
+    private static final int QUEUES_PER_QUERY = 100;
 
     /**
      * Returns the reports that the shards provide, by queue id. The future never fails, because one unavailable shard
@@ -56,16 +56,16 @@ public record PartitionStats(DataShards shards) {
     }
 
     private Future<?> collect(List<QueuePart> parts, Map<Long, Report> found) {
-        List<List<QueuePart>> questions = new ArrayList<>();
+        List<List<QueuePart>> batches = new ArrayList<>();
         for (List<QueuePart> ofShard : parts.stream()
                 .collect(Collectors.groupingBy(part -> part.group().shard()))
                 .values()) {
-            for (int from = 0; from < ofShard.size(); from += AT_ONCE) {
-                questions.add(ofShard.subList(from, Math.min(ofShard.size(), from + AT_ONCE)));
+            for (int from = 0; from < ofShard.size(); from += QUEUES_PER_QUERY) {
+                batches.add(ofShard.subList(from, Math.min(ofShard.size(), from + QUEUES_PER_QUERY)));
             }
         }
         return PartitionCalls.each(
-                questions,
+                batches,
                 some -> some.get(0).group(),
                 some -> ask(some).andThen(answer -> found.putAll(answer.succeeded() ? answer.result() : Map.of())));
     }

@@ -46,7 +46,7 @@ public record Surveys(ControlState state, DataShards shards) {
     /** The result of a count that the shard cannot provide. */
     public static final long UNCOUNTED = -1;
 
-    private static final int QUEUES_A_QUESTION = 100;
+    private static final int QUEUES_PER_QUERY = 100;
     private static final long PAGE_WAIT_MS = 3_000;
 
     public boolean isExact() {
@@ -191,8 +191,8 @@ public record Surveys(ControlState state, DataShards shards) {
                 .sorted(Comparator.comparingLong(QueueSurvey.Proposed::queueId))
                 .toList();
         Future<QueueSurvey> all = Future.succeededFuture(QueueSurvey.EMPTY);
-        for (int from = 0; from < byId.size(); from += QUEUES_A_QUESTION) {
-            List<QueueSurvey.Proposed> part = byId.subList(from, Math.min(byId.size(), from + QUEUES_A_QUESTION));
+        for (int from = 0; from < byId.size(); from += QUEUES_PER_QUERY) {
+            List<QueueSurvey.Proposed> part = byId.subList(from, Math.min(byId.size(), from + QUEUES_PER_QUERY));
             all = all.compose(earlier -> (isExact() ? pages(group, part, change, 0) : estimate(group, part))
                     .map(more -> join(earlier, more)));
         }
@@ -351,23 +351,23 @@ public record Surveys(ControlState state, DataShards shards) {
 
     private static QueueSurvey.Surveyed estimate(QueueRecord queue, QueueOptions next, QueueDetails details) {
         QueueStats stats = details.stats();
-        long held = ContentCounter.messages(details) + details.figures().getOrDefault("refilling", 0L);
-        long overflowing = QueueSurvey.overflowing(next, held, stats.bytes())
-                - QueueSurvey.overflowing(queue.options(), held, stats.bytes());
+        long stored = ContentCounter.messages(details) + details.figures().getOrDefault("refilling", 0L);
+        long overflowing = QueueSurvey.overflowing(next, stored, stats.bytes())
+                - QueueSurvey.overflowing(queue.options(), stored, stats.bytes());
         boolean expires = QueueSurvey.shortensLife(queue.options(), next)
                 && stats.oldestAgeMs() + QueueSurvey.SOON_MS >= QueueSurvey.lifeMs(next);
         return new QueueSurvey.Surveyed(
                 queue.id(),
                 queue.name(),
                 ByteBuffer.wrap(queue.options().toBytes()),
-                held,
-                Math.max(stats.ready(), held - stats.unacked()),
+                stored,
+                Math.max(stats.ready(), stored - stats.unacked()),
                 0,
                 stats.bytes(),
                 0,
                 new QueueSurvey.Excess(
                         Math.max(0, overflowing),
-                        expires ? held : 0,
+                        expires ? stored : 0,
                         QueueSurvey.lifeMs(next),
                         false,
                         0,
@@ -381,7 +381,7 @@ public record Surveys(ControlState state, DataShards shards) {
         return withTimeout(shards.ask(
                         group.shard(),
                         ShardQuestion.LOCALS,
-                        new LocalsPage.Query(group.id(), false, after, 0, QUEUES_A_QUESTION)))
+                        new LocalsPage.Query(group.id(), false, after, 0, QUEUES_PER_QUERY)))
                 .map(LocalsPage::queues)
                 .compose(rows -> {
                     QueueSurvey page = new QueueSurvey(
@@ -393,7 +393,7 @@ public record Surveys(ControlState state, DataShards shards) {
                             0,
                             0,
                             false);
-                    return rows.size() < QUEUES_A_QUESTION
+                    return rows.size() < QUEUES_PER_QUERY
                             ? Future.succeededFuture(page)
                             : locals(group, rows.get(rows.size() - 1).name(), wanted)
                                     .map(rest -> join(page, rest));

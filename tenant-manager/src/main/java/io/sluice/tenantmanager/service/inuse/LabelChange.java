@@ -97,32 +97,32 @@ record LabelChange(HarmRule rule, Object before, Object after) {
                 : (after.equals("") ? "removing" : "changing") + " the label " + rule.name();
     }
 
-    Judgement judge(OptionChange.Use use) {
+    HarmVerdict judge(OptionChange.Use use) {
         UseFinding finding = use.finding();
         if (rule.check() == Check.BROKER) {
-            return Judgement.warning("it applies to all Kafka clients of the queue group");
+            return HarmVerdict.warning("it applies to all Kafka clients of the queue group");
         } else if (finding == null) {
-            return Judgement.HARMLESS;
+            return HarmVerdict.HARMLESS;
         }
-        Judgement warning = Judgement.warning(finding.what());
+        HarmVerdict warning = HarmVerdict.warning(finding.what());
         return switch (rule.check()) {
             case ACK_TIME -> OptionChange.ackTime((Long) after * 1_000, use.load());
             case MESSAGE_SIZE -> size((Long) after, use);
-            case TIMESTAMPS -> (Long) after < MIN_TIMESTAMP_RANGE_MS ? Judgement.inUse(finding) : warning;
+            case TIMESTAMPS -> (Long) after < MIN_TIMESTAMP_RANGE_MS ? HarmVerdict.inUse(finding) : warning;
             case MARKERS ->
-                after.equals("") || rule.name().equals(RabbitArguments.LABEL) ? Judgement.inUse(finding) : warning;
-            case IN_USE -> Judgement.inUse(finding);
+                after.equals("") || rule.name().equals(RabbitArguments.LABEL) ? HarmVerdict.inUse(finding) : warning;
+            case IN_USE -> HarmVerdict.inUse(finding);
             default -> warning;
         };
     }
 
-    private Judgement size(long maxBytes, OptionChange.Use use) {
+    private HarmVerdict size(long maxBytes, OptionChange.Use use) {
         long average = use.load().averageBytes(use.averageBytes());
-        return Judgement.of(maxBytes, average, "messages had an average of " + average + " bytes")
+        return HarmVerdict.of(maxBytes, average, "messages had an average of " + average + " bytes")
                 .or(
                         isOfKafka(rule) && maxBytes < KAFKA_BATCH_BYTES
-                                ? Judgement.harmful("the topic is in use, and a producer's batch has up to "
+                                ? HarmVerdict.harmful("the topic is in use, and a producer's batch has up to "
                                         + KAFKA_BATCH_BYTES + " bytes by default")
-                                : Judgement.warning("the size of the queue's largest message is not recorded"));
+                                : HarmVerdict.warning("the size of the queue's largest message is not recorded"));
     }
 }

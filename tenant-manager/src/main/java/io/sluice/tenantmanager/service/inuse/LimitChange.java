@@ -82,10 +82,10 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
     }
 
     /** Judges the value alone, for a scope that is in use. */
-    Judgement judgeUnit() {
+    HarmVerdict judgeUnit() {
         return lacksUnit()
-                ? Judgement.harmful("a rate below 1 KiB/s probably lacks its unit, and its scope is in use")
-                : Judgement.HARMLESS;
+                ? HarmVerdict.harmful("a rate below 1 KiB/s probably lacks its unit, and its scope is in use")
+                : HarmVerdict.HARMLESS;
     }
 
     HarmRule rule() {
@@ -98,22 +98,22 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
     }
 
     /** Compares the limit with the whole tenant's use. @param current the use of a quota at this moment */
-    Judgement judge(Peak peak, long current) {
+    HarmVerdict judge(Peak peak, long current) {
         long used = Math.max(current, peak.of(limit));
         String reached = "the tenant's use reached " + used + " within the last hour";
         return switch (limit) {
             case PUBLISH_MESSAGES, PUBLISH_BYTES, DELIVER_MESSAGES, DELIVER_BYTES -> judgeRate(peak, 1, "the tenant's");
             case OPERATIONS -> judgeOperations(peak);
             case QUEUES, GROUPS ->
-                after.value() < used ? Judgement.harmful("the tenant has " + used) : Judgement.HARMLESS;
-            case CONNECTIONS, STORAGE_BYTES -> Judgement.of(after.value(), used, reached);
+                after.value() < used ? HarmVerdict.harmful("the tenant has " + used) : HarmVerdict.HARMLESS;
+            case CONNECTIONS, STORAGE_BYTES -> HarmVerdict.of(after.value(), used, reached);
             case UNACKED_MESSAGES ->
-                Judgement.of(after.value(), used, reached)
+                HarmVerdict.of(after.value(), used, reached)
                         .or(warnIf(
                                 peak.delivered() > 0,
                                 "a greater prefetch is rejected, and prefetches are not checked"));
             case MESSAGE_BYTES ->
-                Judgement.of(
+                HarmVerdict.of(
                                 after.value(),
                                 peak.averageBytes(),
                                 "the tenant's messages had an average of " + peak.averageBytes() + " bytes")
@@ -122,24 +122,24 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
     }
 
     /** @param share the part of the tenant's traffic that the limit counts */
-    Judgement judgeRate(Peak peak, double share, String whose) {
+    HarmVerdict judgeRate(Peak peak, double share, String whose) {
         long second = Math.round(share * peak.of(limit));
         long sustained = Math.round(share * peak.sustained(limit));
         String reached = whose + " rate reached ";
-        return Judgement.of(
+        return HarmVerdict.of(
                         Math.max(after.value(), after.burst()), second, reached + second + "/s within the last hour")
-                .or(Judgement.of(after.value(), sustained, reached + sustained + "/s over 10 s within the last hour"));
+                .or(HarmVerdict.of(after.value(), sustained, reached + sustained + "/s over 10 s within the last hour"));
     }
 
-    private Judgement judgeOperations(Peak peak) {
+    private HarmVerdict judgeOperations(Peak peak) {
         long connections = peak.of(LimitName.CONNECTIONS);
         return after.burst() < OPERATIONS_TO_OPEN * connections
-                ? Judgement.harmful("the tenant's " + plural(connections, "connection") + " would need "
+                ? HarmVerdict.harmful("the tenant's " + plural(connections, "connection") + " would need "
                         + OPERATIONS_TO_OPEN * connections + " operations at once to reconnect")
                 : warnIf(peak.isActive(), "the rate of operations is not recorded");
     }
 
-    private static Judgement warnIf(boolean condition, String reason) {
-        return condition ? Judgement.warning(reason) : Judgement.HARMLESS;
+    private static HarmVerdict warnIf(boolean condition, String reason) {
+        return condition ? HarmVerdict.warning(reason) : HarmVerdict.HARMLESS;
     }
 }

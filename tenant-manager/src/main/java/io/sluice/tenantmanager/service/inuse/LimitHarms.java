@@ -57,7 +57,7 @@ record LimitHarms(
         LimitSettings plan = Objects.requireNonNullElseGet(assumed.plan(), () -> limitsOf(after.plan()));
         List<Searches.Search> searches = searches(before, plan, after.limits(), null);
         if (after.weight() < before.weight() && samples.peak(before.name()).isActive()) {
-            List<UseFinding> found = Judgement.warning("the tenant gets less of a saturated shard")
+            List<UseFinding> found = HarmVerdict.warning("the tenant gets less of a saturated shard")
                     .findings(
                             "",
                             "weight from " + before.weight() + " to " + after.weight(),
@@ -71,7 +71,7 @@ record LimitHarms(
         if (!matches.isEmpty()) {
             searches.add(new Searches.Search(
                     () -> ofCopies(before, matches, quota.value()),
-                    () -> copyFindings(before, matches, Judgement.unknown(Searches.NO_RESPONSE))));
+                    () -> copyFindings(before, matches, HarmVerdict.unknown(Searches.NO_RESPONSE))));
         }
         return Searches.all(searches);
     }
@@ -96,14 +96,14 @@ record LimitHarms(
             long stored = current(tenant, LimitName.STORAGE_BYTES);
             String evidence = "the tenant stores " + stored + " bytes, up to " + bytes
                     + " of them would count twice, and its quota storageBytes is " + quotaBytes;
-            return copyFindings(tenant, copying, Judgement.of(quotaBytes, stored + bytes, evidence));
+            return copyFindings(tenant, copying, HarmVerdict.of(quotaBytes, stored + bytes, evidence));
         });
     }
 
-    private static List<UseFinding> copyFindings(TenantRecord tenant, List<MatchChange> matches, Judgement judgement) {
+    private static List<UseFinding> copyFindings(TenantRecord tenant, List<MatchChange> matches, HarmVerdict verdict) {
         HarmRule rule = HarmTable.of(Scope.LIMIT, LimitName.STORAGE_BYTES.label());
         return matches.stream()
-                .flatMap(match -> judgement
+                .flatMap(match -> verdict
                         .findings(
                                 ItemNames.subscription(tenant.name(), match.path()),
                                 "the new filter or selector of subscription '" + match.name() + "' of "
@@ -134,7 +134,7 @@ record LimitHarms(
         for (LimitChange change : LimitChange.between(limitsOf(tenant.plan()), tenant.limits(), plan, own)) {
             searches.add(new Searches.Search(
                     () -> judge(tenant, change).map(found -> naming.findings(change, found)),
-                    () -> naming.findings(change, Judgement.unknown(Searches.NO_RESPONSE))));
+                    () -> naming.findings(change, HarmVerdict.unknown(Searches.NO_RESPONSE))));
         }
         if (plan.with(own).toLimits().rejectOverRate()
                 && !control.state().effectiveLimits(tenant).toLimits().rejectOverRate()) {
@@ -157,15 +157,15 @@ record LimitHarms(
         return searches;
     }
 
-    private static Judgement compressing(TenantRecord tenant) {
+    private static HarmVerdict compressing(TenantRecord tenant) {
         return tenant.homeGroups().values().stream()
                 .flatMap(group -> group.queues().values().stream()
                         .filter(queue -> LabelChange.asksForZstd(queue.labels()))
                         .map(queue -> group.name() + "/" + queue.name()))
                 .findFirst()
-                .map(topic -> Judgement.warning("topics with compression.type=zstd, such as " + topic
+                .map(topic -> HarmVerdict.warning("topics with compression.type=zstd, such as " + topic
                         + ", are then fetched with zstd, and a Kafka consumer without that codec fails"))
-                .orElse(Judgement.HARMLESS);
+                .orElse(HarmVerdict.HARMLESS);
     }
 
     /**
@@ -173,16 +173,16 @@ record LimitHarms(
      * hundreds of them.
      */
     private record Naming(String tenant, @Nullable String plan) {
-        List<UseFinding> findings(LimitChange change, Judgement judgement) {
+        List<UseFinding> findings(LimitChange change, HarmVerdict verdict) {
             String path = change.limit().label() + (change.isOfTenant() ? "" : "/" + change.scope());
-            return findings(List.of(path.split("/")), change.describe(), change.rule(), judgement);
+            return findings(List.of(path.split("/")), change.describe(), change.rule(), verdict);
         }
 
-        List<UseFinding> findings(List<String> path, String change, HarmRule rule, Judgement judgement) {
+        List<UseFinding> findings(List<String> path, String change, HarmRule rule, HarmVerdict verdict) {
             String[] parts = path.toArray(String[]::new);
             return plan == null
-                    ? judgement.findings(ItemNames.of("limit", tenant, parts), change, rule)
-                    : judgement
+                    ? verdict.findings(ItemNames.of("limit", tenant, parts), change, rule)
+                    : verdict
                             .findings(ItemNames.of("plan", plan, parts), "tenant " + tenant + ": " + change, rule)
                             .stream()
                             .map(found -> found.of(tenant))
@@ -190,25 +190,25 @@ record LimitHarms(
         }
     }
 
-    private static Judgement rejecting(Peak peak) {
+    private static HarmVerdict rejecting(Peak peak) {
         if (peak.throttled()) {
-            return Judgement.harmful("the tenant's publishes were throttled within the last hour");
+            return HarmVerdict.harmful("the tenant's publishes were throttled within the last hour");
         }
         return peak.published() > 0
-                ? Judgement.warning("publishes over a rate limit are then rejected")
-                : Judgement.HARMLESS;
+                ? HarmVerdict.warning("publishes over a rate limit are then rejected")
+                : HarmVerdict.HARMLESS;
     }
 
-    private Future<Judgement> judge(TenantRecord tenant, LimitChange change) {
+    private Future<HarmVerdict> judge(TenantRecord tenant, LimitChange change) {
         Peak peak = samples.peak(tenant.name());
-        Judgement whole = change.judge(peak, current(tenant, change.limit()))
-                .or(change.isOfTenant() && peak.isActive() ? change.judgeUnit() : Judgement.HARMLESS);
+        HarmVerdict whole = change.judge(peak, current(tenant, change.limit()))
+                .or(change.isOfTenant() && peak.isActive() ? change.judgeUnit() : HarmVerdict.HARMLESS);
         boolean isShort = peak.misses(tenant.createdMs(), QueueLoad.MIN_RECORD_MS);
         if (!change.isOfTenant()) {
-            return whole.level() == Judgement.Level.HARMLESS && !isShort && !change.lacksUnit()
+            return whole.level() == HarmVerdict.Level.HARMLESS && !isShort && !change.lacksUnit()
                     ? Future.succeededFuture(whole)
                     : ofRule(tenant, change, peak, isShort);
-        } else if (whole.level() == Judgement.Level.HARMFUL
+        } else if (whole.level() == HarmVerdict.Level.HARMFUL
                 || change.limit() == LimitName.QUEUES
                 || change.limit() == LimitName.GROUPS) {
             return Future.succeededFuture(whole);
@@ -217,7 +217,7 @@ record LimitHarms(
         }
         return Future.succeededFuture(
                 peak.isActive() && peak.misses(tenant.createdMs(), UsePage.WINDOW_MS)
-                        ? whole.or(Judgement.warning(recorded(peak)))
+                        ? whole.or(HarmVerdict.warning(recorded(peak)))
                         : whole);
     }
 
@@ -246,7 +246,7 @@ record LimitHarms(
      * Judges a limit shortly after this node's start, when clients may not have reconnected yet. It uses the stored
      * bytes and the time of the last use, which the shards still have.
      */
-    private Future<Judgement> afterStart(TenantRecord tenant, LimitChange change, Peak peak) {
+    private Future<HarmVerdict> afterStart(TenantRecord tenant, LimitChange change, Peak peak) {
         List<GroupRecord> groups =
                 tenant.groups().values().stream().filter(GroupRecord::ready).toList();
         if (change.limit() != LimitName.STORAGE_BYTES) {
@@ -257,17 +257,17 @@ record LimitHarms(
                         .flatMap(survey -> survey.queues().stream())
                         .mapToLong(QueueSurvey.Surveyed::bytes)
                         .sum())
-                .map(bytes -> change.judge(peak, bytes).or(Judgement.warning(recorded(peak))));
+                .map(bytes -> change.judge(peak, bytes).or(HarmVerdict.warning(recorded(peak))));
     }
 
-    private static Judgement unrecorded(List<UseFinding> found, Peak peak) {
+    private static HarmVerdict unrecorded(List<UseFinding> found, Peak peak) {
         return found.isEmpty()
-                ? Judgement.HARMLESS
-                : Judgement.unknown(found.get(0).what() + ", and " + recorded(peak) + "; repeat the run when it has "
+                ? HarmVerdict.HARMLESS
+                : HarmVerdict.unknown(found.get(0).what() + ", and " + recorded(peak) + "; repeat the run when it has "
                         + QueueLoad.MIN_RECORD_MS / 1_000 + " s");
     }
 
-    private Future<Judgement> ofRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
+    private Future<HarmVerdict> ofRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
         String name = LimitScopes.name(change.scope());
         if (change.scope().startsWith(LimitScopes.KEY)) {
             return ofKeyRule(tenant, change, peak, isShort);
@@ -281,15 +281,15 @@ record LimitHarms(
         List<QueuePart> ready =
                 defined.stream().filter(part -> part.queue().ready()).toList();
         if (address != null && ready.isEmpty()) {
-            return Future.succeededFuture(Judgement.HARMLESS);
+            return Future.succeededFuture(HarmVerdict.HARMLESS);
         }
-        ShardUseSearch.Look look = address != null
+        ShardUseSearch.SearchStep step = address != null
                 ? uses.ofQueue(tenant, ready, "")
                 : uses.ofGroups(tenant, tenant.withSiblings(name), "group " + name, "");
         GroupRecord home = address != null ? null : tenant.groups().get(name);
-        return look.get()
+        return step.get()
                 .compose(found -> found.isEmpty()
-                        ? Future.succeededFuture(Judgement.HARMLESS)
+                        ? Future.succeededFuture(HarmVerdict.HARMLESS)
                         : temporaryQueues(home)
                                 .compose(temporary -> ofParts(change, peak, ready, temporary))
                                 .map(rate -> rate.or(change.judgeUnit()))
@@ -308,7 +308,7 @@ record LimitHarms(
      * Compares a rule with the rates of these queues. A stream does not count the messages that clients fetch by
      * offset, so its delivery limits are compared with the tenant's peak.
      */
-    private Future<Judgement> ofParts(
+    private Future<HarmVerdict> ofParts(
             LimitChange change, Peak peak, List<QueuePart> defined, List<QueuePart> temporary) {
         List<QueuePart> parts =
                 Stream.concat(defined.stream(), temporary.stream()).toList();
@@ -318,9 +318,9 @@ record LimitHarms(
                         && parts.stream().anyMatch(part -> part.queue().form() == GroupForm.STREAM)) {
             return Future.succeededFuture(change.judge(peak, 0));
         }
-        Judgement ended = temporary.isEmpty()
-                ? Judgement.HARMLESS
-                : Judgement.warning("the rates of temporary queues that have been deleted are not recorded");
+        HarmVerdict ended = temporary.isEmpty()
+                ? HarmVerdict.HARMLESS
+                : HarmVerdict.warning("the rates of temporary queues that have been deleted are not recorded");
         return QueueLoad.read(uses.shards(), parts)
                 .map(load -> ofQueues(change, peak, load).or(ended));
     }
@@ -329,7 +329,7 @@ record LimitHarms(
      * Compares a rule with the queues' load. Queues count their messages by the minute, so shorter peaks are estimated
      * from the queues' share of the tenant's traffic.
      */
-    private static Judgement ofQueues(LimitChange change, Peak peak, QueueLoad load) {
+    private static HarmVerdict ofQueues(LimitChange change, Peak peak, QueueLoad load) {
         ToLongFunction<QueuePast.Point> count = change.countsPublishes() ? QueuePast.Point::in : QueuePast.Point::out;
         long size = change.countsBytes() ? load.averageBytes(peak.averageBytes()) : 1;
         long rate = Math.round(load.peakRate(count) * size);
@@ -338,7 +338,7 @@ record LimitHarms(
         // The record of a new or moved queue lacks its first messages.
         long unrecorded = load.sum(each -> each.unrecorded() == 0 ? 0 : ever.applyAsLong(each.stats()));
         double share = Math.min(1, Math.max(load.total(count), unrecorded) / Math.max(1, ofTenant));
-        return Judgement.of(change.after().value(), rate, "its rate reached " + rate + "/s within the last hour")
+        return HarmVerdict.of(change.after().value(), rate, "its rate reached " + rate + "/s within the last hour")
                 .or(change.judgeRate(peak, share, "its estimated"));
     }
 
@@ -346,7 +346,7 @@ record LimitHarms(
      * Judges a rule for an API key. Rates are not recorded by API key, but if no other key that could do such work is
      * in use, this key has the tenant's rate.
      */
-    private Future<Judgement> ofKeyRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
+    private Future<HarmVerdict> ofKeyRule(TenantRecord tenant, LimitChange change, Peak peak, boolean isShort) {
         String name = LimitScopes.name(change.scope());
         String verb = change.countsPublishes() ? "publish" : "consume";
         List<String> able = tenant.keyTable().withoutDevices().stream()
@@ -355,7 +355,7 @@ record LimitHarms(
                 .map(Key::name)
                 .toList();
         if (!control.state().has(FormatFeature.LAST_USE)) {
-            return Future.succeededFuture(Judgement.unknown(ShardUseSearch.NEEDS_FORMAT));
+            return Future.succeededFuture(HarmVerdict.unknown(ShardUseSearch.NEEDS_FORMAT));
         }
         return keys.find(tenant.id(), able).map(found -> {
             List<String> used = found.byKey().entrySet().stream()
@@ -364,13 +364,13 @@ record LimitHarms(
                     .map(Map.Entry::getKey)
                     .toList();
             if (!used.contains(name)) {
-                return found.silent().isEmpty() ? Judgement.HARMLESS : Judgement.unknown(Searches.NO_RESPONSE);
+                return found.silent().isEmpty() ? HarmVerdict.HARMLESS : HarmVerdict.unknown(Searches.NO_RESPONSE);
             }
-            Judgement rate = used.size() == 1
+            HarmVerdict rate = used.size() == 1
                     ? change.judgeRate(peak, 1, "the API key's")
-                    : Judgement.warning("rates are not recorded by API key, and the tenant's rate reached "
+                    : HarmVerdict.warning("rates are not recorded by API key, and the tenant's rate reached "
                             + peak.of(change.limit()) + "/s; try the rule with observe first");
-            return (isShort ? rate.or(Judgement.unknown("the API key is in use, and " + recorded(peak))) : rate)
+            return (isShort ? rate.or(HarmVerdict.unknown("the API key is in use, and " + recorded(peak))) : rate)
                     .or(change.judgeUnit());
         });
     }

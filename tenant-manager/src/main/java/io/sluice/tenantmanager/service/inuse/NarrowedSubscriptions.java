@@ -14,7 +14,7 @@ import io.sluice.tenantmanager.service.forecast.Consequence;
 import io.sluice.tenantmanager.service.forecast.UseFinding;
 import io.sluice.tenantmanager.service.inspect.MatchChange;
 import io.sluice.tenantmanager.service.inspect.PartitionCalls;
-import io.sluice.tenantmanager.service.inuse.ShardUseSearch.Look;
+import io.sluice.tenantmanager.service.inuse.ShardUseSearch.SearchStep;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     private static final String CAUSE = "; its new filter or selector is not provably wider";
 
     /** Returns a search that reports each such subscription that is in use, or that it could not examine in time. */
-    Look between(TenantRecord before, TenantRecord after) {
+    SearchStep between(TenantRecord before, TenantRecord after) {
         List<Searches.Search> searches = new ArrayList<>();
         if (search.control().state().has(FormatFeature.CHANGED_MATCHES)) {
             MatchChange.between(before, after).forEach(change -> searches.add(searchFor(before, change)));
@@ -123,7 +123,7 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     }
 
     private Future<List<UseFinding>> usesOf(TenantRecord tenant, MatchChange change, String item) {
-        Look uses = ShardUseSearch.firstOf(List.of(
+        SearchStep uses = ShardUseSearch.firstOf(List.of(
                 search.ofSubscriptions(tenant, change.parts(), change.name(), false, item),
                 () -> arrivals(change.parts(), change.name(), item)));
         return change.survey(search.shards())

@@ -70,10 +70,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             boolean hasRoute) {
 
         /** Judges the time after which the queue loses the dead letters that wait there for people. */
-        Judgement ofFallbackTime(long lifeMs) {
+        HarmVerdict ofFallbackTime(long lifeMs) {
             return fallback == null || lifeMs >= MIN_FALLBACK_TTL_MS
-                    ? Judgement.HARMLESS
-                    : Judgement.harmful("its messages would be dropped after only " + lifeMs
+                    ? HarmVerdict.HARMLESS
+                    : HarmVerdict.harmful("its messages would be dropped after only " + lifeMs
                             + " ms, before anybody reads them, and " + fallback.what());
         }
     }
@@ -230,14 +230,14 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         return value.equals("") ? "none" : value.toString();
     }
 
-    Judgement judge(Use use) {
+    HarmVerdict judge(Use use) {
         UseFinding finding = use.finding;
         // The messages of an idle queue wait for a consumer that comes rarely, or for the end of their TTL.
         boolean hasMessages = use.load.sum(QueueLoad.Partition::messages) > 0;
         Forwarding way = wayOf(option);
         if (way != null && use.hasRoute && use.load.onlyForwards(way, before)) {
             if (finding == null && !hasMessages) {
-                return Judgement.HARMLESS;
+                return HarmVerdict.HARMLESS;
             } else if (rule.check() == HarmRule.Check.FORWARDING) {
                 return forwardsLater(way);
             } else if (way.isSetIn(after)) {
@@ -245,32 +245,32 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             }
         }
         if (finding == null) {
-            return hasMessages && rule.check() == HarmRule.Check.AGE ? age(use) : Judgement.HARMLESS;
+            return hasMessages && rule.check() == HarmRule.Check.AGE ? age(use) : HarmVerdict.HARMLESS;
         }
-        Judgement inUse = Judgement.inUse(finding);
+        HarmVerdict inUse = HarmVerdict.inUse(finding);
         return switch (rule.check()) {
             case AGE -> age(use).or(lostRetries(finding));
-            case RETRY_DELAY -> Judgement.warning(finding.what()).or(lostRetries(finding));
+            case RETRY_DELAY -> HarmVerdict.warning(finding.what()).or(lostRetries(finding));
             case LENGTH -> length(use);
-            case FORWARDING -> Judgement.HARMLESS;
+            case FORWARDING -> HarmVerdict.HARMLESS;
             case ACK_TIME -> ackTime(after.get(QueueOption.ACK_TIMEOUT_MS), use.load);
             case RETRIES ->
                 after.get(QueueOption.MAX_DELIVERIES) == 1
-                        ? Judgement.harmful("the first failure of a message would be final, and " + finding.what())
-                        : Judgement.warning("the number of deliveries that its messages need is not recorded");
+                        ? HarmVerdict.harmful("the first failure of a message would be final, and " + finding.what())
+                        : HarmVerdict.warning("the number of deliveries that its messages need is not recorded");
             case DELAY -> delay(inUse);
             case CONSUMERS -> consumers(use.load, inUse);
-            case WARNING -> Judgement.warning(finding.what());
+            case WARNING -> HarmVerdict.warning(finding.what());
             default -> inUse;
         };
     }
 
-    private Judgement lostRetries(UseFinding finding) {
+    private HarmVerdict lostRetries(UseFinding finding) {
         return expiresBeforeRetry(after) && !expiresBeforeRetry(before)
-                ? Judgement.harmful("a failed message would expire without a retry, since redeliveryDelayMs ("
+                ? HarmVerdict.harmful("a failed message would expire without a retry, since redeliveryDelayMs ("
                         + after.get(QueueOption.REDELIVERY_DELAY_MS) + ") is not below ttlMs ("
                         + after.get(QueueOption.TTL_MS) + "), and " + finding.what())
-                : Judgement.HARMLESS;
+                : HarmVerdict.HARMLESS;
     }
 
     private static boolean expiresBeforeRetry(QueueOptions options) {
@@ -278,27 +278,27 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         return ttlMs > 0 && options.get(QueueOption.REDELIVERY_DELAY_MS) >= ttlMs;
     }
 
-    private Judgement forwardsLater(Forwarding way) {
+    private HarmVerdict forwardsLater(Forwarding way) {
         String cause = "the queue has no consumers, and passes its messages on only when they "
                 + (way == Forwarding.EXPIRED ? "expire" : "overflow");
         boolean stalls = way == Forwarding.EXPIRED
                 ? !way.isSetIn(after) || after.get(QueueOption.TTL_MS) - before.get(QueueOption.TTL_MS) >= MINUTE_MS
                 : !way.isSetIn(after) && !Forwarding.EXPIRED.isSetIn(after);
-        return stalls ? Judgement.harmful(cause) : Judgement.warning(cause);
+        return stalls ? HarmVerdict.harmful(cause) : HarmVerdict.warning(cause);
     }
 
-    private Judgement forwardsSooner(Forwarding way) {
+    private HarmVerdict forwardsSooner(Forwarding way) {
         long ttlMs = after.get(QueueOption.TTL_MS);
         return way == Forwarding.EXPIRED && ttlMs < 1_000 && ttlMs * UNIT_FACTOR <= before.get(QueueOption.TTL_MS)
-                ? Judgement.harmful("the queue delays messages, and would pass them on after only " + ttlMs + " ms")
-                : Judgement.HARMLESS;
+                ? HarmVerdict.harmful("the queue delays messages, and would pass them on after only " + ttlMs + " ms")
+                : HarmVerdict.HARMLESS;
     }
 
     /** Judges a shorter TTL or maximum age. The age of a message counts from the end of its delay, as the TTL does. */
-    private Judgement age(Use use) {
+    private HarmVerdict age(Use use) {
         long lifeMs = QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);
-        Judgement found = Judgement.of(lifeMs, waitedMs, "a message waited " + waitedMs + " ms within the last hour");
+        HarmVerdict found = HarmVerdict.of(lifeMs, waitedMs, "a message waited " + waitedMs + " ms within the last hour");
         if (!use.hasRoute || !Forwarding.EXPIRED.isSetIn(after)) {
             found = found.or(use.ofFallbackTime(lifeMs));
         }
@@ -306,35 +306,35 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 && before.get(QueueOption.MAX_AGE_MS) == 0
                 && before.get(QueueOption.COMPACT)
                 && after.get(QueueOption.COMPACT)) {
-            return found.or(Judgement.harmful("the stream is only compacted now, and would then also lose the last"
+            return found.or(HarmVerdict.harmful("the stream is only compacted now, and would then also lose the last"
                     + " value of each message key that is not updated for " + lifeMs + " ms"));
         } else if (lifeMs < MINUTE_MS) {
-            return found.or(Judgement.harmful("the queue is in use, and its messages would expire after only " + lifeMs
+            return found.or(HarmVerdict.harmful("the queue is in use, and its messages would expire after only " + lifeMs
                     + " ms; waits below a minute are not recorded"));
         } else if (lifeMs < UsePage.WINDOW_MS && use.restarted && use.load.max(QueueLoad.Partition::unrecorded) > 0) {
-            return found.or(Judgement.unknown("the waits of its messages before the node's start are not known"));
+            return found.or(HarmVerdict.unknown("the waits of its messages before the node's start are not known"));
         }
         return lifeMs < SAFE_TTL_MS
-                ? found.or(Judgement.warning("messages expire if its consumers stop for " + lifeMs / 1_000 + " s"))
+                ? found.or(HarmVerdict.warning("messages expire if its consumers stop for " + lifeMs / 1_000 + " s"))
                 : found;
     }
 
-    private Judgement length(Use use) {
+    private HarmVerdict length(Use use) {
         boolean onlyBytes = option == QueueOption.MAX_BYTES || option == QueueOption.MAX_BYTES_OF;
         long maxMessages = onlyBytes ? 0 : after.get(QueueOption.MAX_MESSAGES);
         long maxBytes = option == QueueOption.MAX_MESSAGES ? 0 : after.get(QueueOption.MAX_BYTES);
-        Judgement found = maxMessages == 0 ? Judgement.HARMLESS : room(maxMessages, use, "");
+        HarmVerdict found = maxMessages == 0 ? HarmVerdict.HARMLESS : judgeCapacity(maxMessages, use, "");
         if (maxBytes > 0) {
             long size = use.load.averageBytes(use.averageBytes);
             long each = size == 0 ? USUAL_BYTES : size;
             String fit = "about " + plural(maxBytes / each, "message") + " of " + each + " bytes fit, and ";
             found = found.or(
                     maxBytes < each && option == QueueOption.MAX_BYTES
-                            ? Judgement.harmful(fit + "the queue is in use")
-                            : room(maxBytes / each, use, fit));
+                            ? HarmVerdict.harmful(fit + "the queue is in use")
+                            : judgeCapacity(maxBytes / each, use, fit));
         }
         return option == QueueOption.OVERFLOW
-                ? found.or(Judgement.warning("it applies when the queue reaches its length limit"))
+                ? found.or(HarmVerdict.warning("it applies when the queue reaches its length limit"))
                 : found;
     }
 
@@ -354,27 +354,27 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
      * it has already withstood the bursts, so only the backlog counts. But it may have rejected parts of a burst, which
      * a queue's statistics do not count.
      */
-    private Judgement room(long fitting, Use use, String prefix) {
+    private HarmVerdict judgeCapacity(long fitting, Use use, String prefix) {
         QueueLoad load = use.load;
         long backlog = load.peak(point -> point.waiting() + point.unacked());
         // A queue that has just as many messages as fit is full.
-        Judgement found = Judgement.of(
+        HarmVerdict found = HarmVerdict.of(
                 Math.max(0, fitting - 1), backlog, prefix + "its backlog reached " + plural(backlog, "message"));
         long burst = load.max(QueueLoad.Partition::burst);
         long unrecorded = load.max(QueueLoad.Partition::unrecorded);
         long arrived = Math.max(burst, unrecorded);
         if (dropsInsteadOfRejecting() && arrived >= fitting) {
-            return found.or(Judgement.unknown(prefix + plural(arrived, "message")
+            return found.or(HarmVerdict.unknown(prefix + plural(arrived, "message")
                     + " may have arrived at once, so the queue may have been full and rejected publishes"));
         } else if (option != QueueOption.MAX_MESSAGES && option != QueueOption.MAX_BYTES) {
             return found;
         }
-        found = found.or(Judgement.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
+        found = found.or(HarmVerdict.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
         if (use.fallback != null && fitting < MIN_FALLBACK_MESSAGES) {
-            found = found.or(Judgement.harmful(prefix + "a few failures would fill it, and " + use.fallback.what()));
+            found = found.or(HarmVerdict.harmful(prefix + "a few failures would fill it, and " + use.fallback.what()));
         }
         return fitting < unrecorded
-                ? found.or(Judgement.unknown(prefix + "the queue has had " + plural(unrecorded, "message")
+                ? found.or(HarmVerdict.unknown(prefix + "the queue has had " + plural(unrecorded, "message")
                         + ", but its backlog is recorded for less than " + QueueLoad.MIN_RECORD_MS / MINUTE_MS
                         + " min"))
                 : found;
@@ -384,30 +384,30 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
      * Judges a shorter ack timeout. It uses only the points at which no message waited, because then the oldest message
      * was unacked. Otherwise its age does not show when it was delivered.
      */
-    static Judgement ackTime(long timeoutMs, QueueLoad load) {
+    static HarmVerdict ackTime(long timeoutMs, QueueLoad load) {
         long unackedMs = load.peak(point -> point.waiting() == 0 ? point.oldestAgeMs() : 0);
         if (timeoutMs < unackedMs) {
-            return Judgement.harmful("a message was still unacked after " + unackedMs + " ms");
+            return HarmVerdict.harmful("a message was still unacked after " + unackedMs + " ms");
         }
         return timeoutMs < MIN_ACK_TIMEOUT_MS
-                ? Judgement.harmful("the queue is in use, and a consumer would have only " + timeoutMs + " ms to ack")
-                : Judgement.warning("the time that its consumers take to ack is not recorded");
+                ? HarmVerdict.harmful("the queue is in use, and a consumer would have only " + timeoutMs + " ms to ack")
+                : HarmVerdict.warning("the time that its consumers take to ack is not recorded");
     }
 
-    private Judgement delay(Judgement inUse) {
+    private HarmVerdict delay(HarmVerdict inUse) {
         return after.get(QueueOption.DELAY_MS) - before.get(QueueOption.DELAY_MS) >= MINUTE_MS
                 ? inUse
-                : Judgement.warning(inUse.reason());
+                : HarmVerdict.warning(inUse.reason());
     }
 
-    private Judgement consumers(QueueLoad load, Judgement inUse) {
+    private HarmVerdict consumers(QueueLoad load, HarmVerdict inUse) {
         long count = load.max(each -> each.stats().consumers());
         if (after.get(QueueOption.CONSUMER_MODE) == ConsumerMode.SHARED) {
             return inUse;
         }
         return count > 1
-                ? Judgement.harmful(
+                ? HarmVerdict.harmful(
                         "the queue has " + count + " consumers, and only one of a subscription gets messages")
-                : Judgement.warning(inUse.reason());
+                : HarmVerdict.warning(inUse.reason());
     }
 }

@@ -107,7 +107,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
     }
 
     /** @param change names the field and its values */
-    record Other(HarmRule rule, String change, Function<OptionChange.Use, Judgement> judge) {}
+    record Other(HarmRule rule, String change, Function<OptionChange.Use, HarmVerdict> judge) {}
 
     /** Judges the queues that both definitions have, and the temporary queues that new queues take over. */
     Future<List<UseFinding>> ofDefinition(TenantRecord before, TenantRecord after, Assumption assumed) {
@@ -145,7 +145,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         tenant, queue.parts, name, false, item)
                 .get()
                 .map(found -> found.stream()
-                        .map(Judgement::inUse)
+                        .map(HarmVerdict::inUse)
                         .flatMap(each -> each.findings(item, change + "from " + other + " to " + mode, rule).stream())
                         .toList());
         return new Searches.Search(
@@ -164,7 +164,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                                 .findFirst()
                                 .map(ofUse)
                                 .orElseGet(() -> Future.succeededFuture(List.of()))),
-                () -> Judgement.unknown(Searches.NO_RESPONSE).findings(item, change + "to " + mode, rule));
+                () -> HarmVerdict.unknown(Searches.NO_RESPONSE).findings(item, change + "to " + mode, rule));
     }
 
     /** The loss of the queue's own route stops every safe change. Overriding a policy's route counts as a setting. */
@@ -178,7 +178,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 .anyMatch(each -> each.rule().check() == HarmRule.Check.ROUTE);
         UseFinding.Kind kind = losesOwn ? UseFinding.Kind.LOSS : UseFinding.Kind.SETTING;
         String item = queue.item(before);
-        ShardUseSearch.Look own = () -> uses.ofDeadLetterRoute(before, queue.parts, item)
+        ShardUseSearch.SearchStep own = () -> uses.ofDeadLetterRoute(before, queue.parts, item)
                 .get()
                 .map(found -> found.stream().map(each -> each.withKind(kind)).toList());
         return new Searches.Search(
@@ -188,13 +188,13 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
     }
 
     /** Searches the use of a fallback queue that loses its own dead-letter route, such as an idle retry queue. */
-    ShardUseSearch.Look ofRouteOfFallback(TenantRecord tenant, Changed queue, String item) {
+    ShardUseSearch.SearchStep ofRouteOfFallback(TenantRecord tenant, Changed queue, String item) {
         String change = subject(queue) + ": the loss of its dead-letter route";
         HarmRule rule = HarmTable.of(Scope.QUEUE, QueueOption.DEAD_LETTER_EXCHANGE.label());
         return () -> uses.ofFallback(tenant, queue.parts, queue.routes, item)
                 .get()
                 .map(found -> found.stream()
-                        .flatMap(each -> Judgement.inUse(each).findings(item, change, rule).stream())
+                        .flatMap(each -> HarmVerdict.inUse(each).findings(item, change, rule).stream())
                         .toList());
     }
 
@@ -296,7 +296,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 "the dead-letter queue " + name + ", whose messages expire after only " + lifeMs + " ms,",
                 use -> {
                     UseFinding finding = use.finding();
-                    return finding == null ? Judgement.HARMLESS : Judgement.inUse(finding);
+                    return finding == null ? HarmVerdict.HARMLESS : HarmVerdict.inUse(finding);
                 }));
     }
 
@@ -320,7 +320,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
     private Searches.Search ofFirstExchange(TenantRecord tenant, Changed queue) {
         String item = queue.item(tenant);
         String option = QueueOption.DEAD_LETTER_EXCHANGE.label();
-        Function<Judgement, List<UseFinding>> findings = judgement -> judgement.findings(
+        Function<HarmVerdict, List<UseFinding>> findings = verdict -> verdict.findings(
                 item,
                 subject(queue) + ": " + option + " from none to " + queue.after.get(QueueOption.DEAD_LETTER_EXCHANGE),
                 HarmTable.of(Scope.QUEUE, option));
@@ -338,8 +338,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         .map(found -> found.isEmpty()
                                 ? found
                                 : findings.apply(
-                                        Judgement.harmful(loss + found.get(0).what()))),
-                () -> findings.apply(Judgement.unknown(Searches.NO_RESPONSE)));
+                                        HarmVerdict.harmful(loss + found.get(0).what()))),
+                () -> findings.apply(HarmVerdict.unknown(Searches.NO_RESPONSE)));
     }
 
     private Future<OptionChange.Use> use(TenantRecord tenant, Changed queue) {
@@ -377,8 +377,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         changes.addAll(queue.others);
         List<UseFinding> found = new ArrayList<>();
         for (Other each : changes) {
-            Judgement judgement = use == null ? Judgement.unjudged(each.rule) : each.judge.apply(use);
-            found.addAll(judgement.findings(queue.item(tenant), subject(queue) + ": " + each.change, each.rule));
+            HarmVerdict verdict = use == null ? HarmVerdict.unjudged(each.rule) : each.judge.apply(use);
+            found.addAll(verdict.findings(queue.item(tenant), subject(queue) + ": " + each.change, each.rule));
         }
         return found;
     }
@@ -391,8 +391,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
     Future<List<UseFinding>> ofMoveToMemory(TenantRecord tenant, GroupRecord group) {
         String item = ItemNames.group(tenant.name(), group.name());
         String subject = "group " + group.name();
-        Function<Judgement, List<UseFinding>> findings =
-                judgement -> judgement
+        Function<HarmVerdict, List<UseFinding>> findings =
+                verdict -> verdict
                         .findings(item, subject + ": storage from disk to memory", HarmTable.of(Scope.GROUP, "storage"))
                         .stream()
                         .map(found -> found.withKind(UseFinding.Kind.LOSS))
@@ -404,13 +404,13 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         .mapToLong(QueueSurvey.Surveyed::messages)
                         .sum())
                 .compose(count -> count > 0
-                        ? Future.succeededFuture(Judgement.harmful(loss + "it has " + plural(count, "message")))
+                        ? Future.succeededFuture(HarmVerdict.harmful(loss + "it has " + plural(count, "message")))
                         : uses.ofGroups(tenant, List.of(group), subject, item)
                                 .get()
                                 .map(found -> found.isEmpty()
-                                        ? Judgement.HARMLESS
-                                        : Judgement.harmful(loss + found.get(0).what())))
-                .otherwise(Judgement.unknown(Searches.NO_RESPONSE))
+                                        ? HarmVerdict.HARMLESS
+                                        : HarmVerdict.harmful(loss + found.get(0).what())))
+                .otherwise(HarmVerdict.unknown(Searches.NO_RESPONSE))
                 .map(findings);
     }
 }

@@ -24,7 +24,7 @@ import io.sluice.tenantmanager.lists.KeyUseList;
 import io.sluice.tenantmanager.samples.Samples;
 import io.sluice.tenantmanager.service.ControlService;
 import io.sluice.tenantmanager.service.forecast.UseFinding;
-import io.sluice.tenantmanager.service.inuse.ShardUseSearch.Look;
+import io.sluice.tenantmanager.service.inuse.ShardUseSearch.SearchStep;
 import io.sluice.tenantmanager.service.permission.Requester;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -110,16 +110,16 @@ public final class Removals {
     }
 
     private static Removal warning(TenantRecord tenant, ControlResult.Done done, String field, String reason) {
-        Judgement judgement = done.changes().isEmpty() ? Judgement.HARMLESS : Judgement.warning(reason);
+        HarmVerdict verdict = done.changes().isEmpty() ? HarmVerdict.HARMLESS : HarmVerdict.warning(reason);
         HarmRule rule = HarmTable.of(HarmRule.Scope.TENANT, field);
         return new Removal(
                 tenant.name(),
                 "",
-                requester -> Future.succeededFuture(judgement.findings("", "the change of " + field, rule)));
+                requester -> Future.succeededFuture(verdict.findings("", "the change of " + field, rule)));
     }
 
-    private static Removal removal(TenantRecord tenant, String item, Function<String, Look> look) {
-        return new Removal(tenant.name(), item, requester -> look.apply(item).get());
+    private static Removal removal(TenantRecord tenant, String item, Function<String, SearchStep> step) {
+        return new Removal(tenant.name(), item, requester -> step.apply(item).get());
     }
 
     private ShareUses sharesOf(TenantRecord tenant) {
@@ -165,7 +165,7 @@ public final class Removals {
         return parts.isEmpty()
                 ? Removal.nothing(tenant.name())
                 : removal(tenant, ItemNames.queue(tenant.name(), group, queue), item -> {
-                    Look own = shards.ofQueue(tenant, parts, item);
+                    SearchStep own = shards.ofQueue(tenant, parts, item);
                     QueuePart home = parts.get(0);
                     return deletes
                             ? ShardUseSearch.firstOf(List.of(
@@ -199,16 +199,16 @@ public final class Removals {
      * keeps only one subscription, and settings can do harm.
      */
     private Removal ofDefinition(TenantRecord before, TenantRecord after, ControlResult.Done done, Assumption assumed) {
-        List<Look> looks = new ArrayList<>();
-        looks.add(() -> limits.ofTenant(before, after, assumed));
-        looks.add(() -> queues.ofDefinition(before, after, assumed));
+        List<SearchStep> steps = new ArrayList<>();
+        steps.add(() -> limits.ofTenant(before, after, assumed));
+        steps.add(() -> queues.ofDefinition(before, after, assumed));
         for (ControlResult.Change change : done.changes()) {
             String what = change.what();
             GroupRecord group = what.startsWith(ControlResult.Change.STORAGE_OF)
                     ? before.groups().get(what.substring(ControlResult.Change.STORAGE_OF.length()))
                     : null;
             if (group != null && change.to().equals(GroupStorage.MEMORY.label())) {
-                looks.add(() -> queues.ofMoveToMemory(before, group));
+                steps.add(() -> queues.ofMoveToMemory(before, group));
             }
         }
         for (GroupRecord group : after.homeGroups().values()) {
@@ -221,16 +221,16 @@ public final class Removals {
                 String item = ItemNames.queue(before.name(), group.name(), queue.name());
                 if (queue.form() == GroupForm.WORK && old.form() != GroupForm.WORK) {
                     String stays = queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION);
-                    looks.add(shards.ofSubscriptions(before, parts, stays, true, item));
+                    steps.add(shards.ofSubscriptions(before, parts, stays, true, item));
                 }
             }
         }
-        looks.add(() -> Future.succeededFuture(IneffectiveSettings.between(before, after)));
-        looks.add(new NarrowedSubscriptions(shards).between(before, after));
+        steps.add(() -> Future.succeededFuture(IneffectiveSettings.between(before, after)));
+        steps.add(new NarrowedSubscriptions(shards).between(before, after));
         List<AccessLoss> losses = AccessLoss.ofKeys(before, after);
         return new Removal(before.name(), "", requester -> {
             List<Future<List<UseFinding>>> all = new ArrayList<>(List.of(ofAccess(before, losses, requester)));
-            looks.forEach(look -> all.add(look.get()));
+            steps.forEach(step -> all.add(step.get()));
             return Searches.join(all);
         });
     }

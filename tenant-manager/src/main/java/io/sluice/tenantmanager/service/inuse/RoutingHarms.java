@@ -80,7 +80,7 @@ public final class RoutingHarms {
                         .compose(
                                 outcome -> ofPolicy(outcome, () -> routes.uses().apply(requester)),
                                 failure -> Future.succeededFuture(
-                                        List.of(uses.ofSilentPolicy(subject.tenant, subject.group, policyName())))));
+                                        List.of(uses.ofUnavailablePolicy(subject.tenant, subject.group, policyName())))));
     }
 
     /** Removes the losses that a shard has counted, but that another binding or an assumed change prevents. */
@@ -125,8 +125,8 @@ public final class RoutingHarms {
     }
 
     /** @param inShard searches the routes that the change removes from the policies that the shard has */
-    private Future<List<UseFinding>> ofPolicy(PolicyOutcome outcome, ShardUseSearch.Look inShard) {
-        List<ShardUseSearch.Look> routes = new ArrayList<>(outcome.losesAlternate ? List.of(inShard) : List.of());
+    private Future<List<UseFinding>> ofPolicy(PolicyOutcome outcome, ShardUseSearch.SearchStep inShard) {
+        List<ShardUseSearch.SearchStep> routes = new ArrayList<>(outcome.losesAlternate ? List.of(inShard) : List.of());
         outcome.queues.stream()
                 .filter(QueueHarms.Changed::losesRoute)
                 .forEach(each -> routes.add(uses.ofPolicyRoute(subject.tenant, policyName(), each.parts())));
@@ -150,12 +150,12 @@ public final class RoutingHarms {
         UseFinding unchecked = new UseFinding(item, what, false, UseFinding.Kind.SETTING, "");
         return new Searches.Search(
                 LocalQueueIds.isLocal(queue.id())
-                        ? () -> search.look()
+                        ? () -> search.step()
                                 .get()
                                 .map(found -> found.stream()
                                         .map(each -> each.withItem(item))
                                         .toList())
-                        : search.look(),
+                        : search.step(),
                 () -> search.otherwise().get().stream()
                         .map(each -> each.isWarning() ? each : unchecked)
                         .toList());
@@ -227,7 +227,7 @@ public final class RoutingHarms {
                         HarmRule.Harm.UNGUARDS,
                         HarmRule.Check.WARNING),
                 "the loss of policy " + old.name(),
-                use -> Judgement.warning(
+                use -> HarmVerdict.warning(
                         "a policy applies only if the queue's type supports all its keys; check " + keys)));
     }
 
@@ -244,24 +244,24 @@ public final class RoutingHarms {
                 : List.of();
     }
 
-    private static Judgement judgeExpiry(long idleMs, QueueOptions options, OptionChange.Use use) {
+    private static HarmVerdict judgeExpiry(long idleMs, QueueOptions options, OptionChange.Use use) {
         long ttlMs = options.get(QueueOption.TTL_MS);
         if (idleMs <= ttlMs && use.hasRoute() && use.load().onlyForwards(Forwarding.EXPIRED, options)) {
-            return Judgement.harmful("the queue has no consumers, and would be deleted before it passes its messages"
+            return HarmVerdict.harmful("the queue has no consumers, and would be deleted before it passes its messages"
                     + " on after " + ttlMs + " ms");
         }
         UseFinding finding = use.finding();
         long messages = use.load().sum(QueueLoad.Partition::messages);
         if (finding == null && messages == 0) {
-            return Judgement.HARMLESS;
+            return HarmVerdict.HARMLESS;
         }
         String evidence = finding == null ? "it has " + Consequence.plural(messages, "message") : finding.what();
         return use.ofFallbackTime(idleMs)
                 .or(
                         idleMs < OptionChange.MINUTE_MS
-                                ? Judgement.harmful("the queue would be deleted with its messages after only " + idleMs
+                                ? HarmVerdict.harmful("the queue would be deleted with its messages after only " + idleMs
                                         + " ms without a consumer, and " + evidence)
-                                : Judgement.warning(evidence));
+                                : HarmVerdict.warning(evidence));
     }
 
     private Future<Boolean> losesAlternate(HomePolicies before, HomePolicies after) {

@@ -19,7 +19,7 @@ final class Searches {
     private static final long MAX_MS = 10_000;
 
     /** Each search delays the entries of a shard. */
-    private static final int AT_ONCE = 4;
+    private static final int MAX_CONCURRENT_SEARCHES = 4;
 
     private final List<Search> searches;
     private final AtomicReferenceArray<List<UseFinding>> results;
@@ -27,7 +27,7 @@ final class Searches {
     private final long startedNs = System.nanoTime();
 
     /** @param otherwise the findings if the search fails, or does not begin in time */
-    record Search(ShardUseSearch.Look look, Supplier<List<UseFinding>> otherwise) {}
+    record Search(ShardUseSearch.SearchStep step, Supplier<List<UseFinding>> otherwise) {}
 
     private Searches(List<Search> searches) {
         this.searches = searches;
@@ -38,7 +38,7 @@ final class Searches {
     static Future<List<UseFinding>> all(List<Search> searches) {
         Searches run = new Searches(searches);
         List<Future<Void>> lanes = Stream.generate(() -> Future.<Void>future(run::proceed))
-                .limit(AT_ONCE)
+                .limit(MAX_CONCURRENT_SEARCHES)
                 .toList();
         return Future.all(lanes)
                 .map(done -> IntStream.range(0, searches.size())
@@ -77,7 +77,7 @@ final class Searches {
     private Future<List<UseFinding>> begin(Search search) {
         return System.nanoTime() - startedNs > TimeUnit.MILLISECONDS.toNanos(MAX_MS)
                 ? Future.failedFuture(NO_RESPONSE)
-                : Future.succeededFuture().compose(any -> search.look.get());
+                : Future.succeededFuture().compose(any -> search.step.get());
     }
 
     private void store(int index, Future<List<UseFinding>> found) {

@@ -45,17 +45,17 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     static final String NEEDS_FORMAT =
             "use is recorded from format version " + FormatFeature.LAST_USE.since() + " on: " + FormatVersion.REMEDY;
 
-    private static final int CONSUMER_GROUPS_A_PAGE = 100;
+    private static final int CONSUMER_GROUPS_PER_PAGE = 100;
 
     /** One step of a search for use. It starts when it is called, and returns its findings. */
-    interface Look extends Supplier<Future<List<UseFinding>>> {}
+    interface SearchStep extends Supplier<Future<List<UseFinding>>> {}
 
     /**
      * The item whose use is searched for, and the texts of its findings.
      *
      * @param detail describes which part of the subject a row is; the text may be empty
      */
-    private record Sought(TenantRecord tenant, String item, String subject, Function<UsePage.Row, String> detail) {
+    private record SearchTarget(TenantRecord tenant, String item, String subject, Function<UsePage.Row, String> detail) {
         UseFinding of(UsePage.Row row) {
             String part = detail.apply(row);
             if (row.consumers() > 0) {
@@ -73,59 +73,59 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
         }
     }
 
-    Look ofQueue(TenantRecord tenant, List<QueuePart> parts, String item) {
-        return ofParts(new Sought(tenant, item, "queue " + QueuePart.addressOf(parts), row -> ""), parts);
+    SearchStep ofQueue(TenantRecord tenant, List<QueuePart> parts, String item) {
+        return ofParts(new SearchTarget(tenant, item, "queue " + QueuePart.addressOf(parts), row -> ""), parts);
     }
 
-    private Look ofParts(Sought sought, List<QueuePart> parts) {
+    private SearchStep ofParts(SearchTarget target, List<QueuePart> parts) {
         return firstOf(Stream.concat(
-                        parts.stream().map(part -> look(sought, part, Subject.QUEUES, "")),
+                        parts.stream().map(part -> step(target, part, Subject.QUEUES, "")),
                         parts.stream()
                                 .limit(1)
                                 .map(first ->
-                                        ofConsumerGroups(sought, sought.tenant, first.group(), List.of(first.queue()))))
+                                        ofConsumerGroups(target, target.tenant, first.group(), List.of(first.queue()))))
                 .toList());
     }
 
     /** Searches the use of a queue whose own options no longer send its dead letters the same way. */
-    Look ofDeadLetterRoute(TenantRecord tenant, List<QueuePart> parts, String item) {
+    SearchStep ofDeadLetterRoute(TenantRecord tenant, List<QueuePart> parts, String item) {
         String subject = "the dead-letter route that queue " + QueuePart.addressOf(parts) + " loses";
-        return ofParts(new Sought(tenant, item, subject, row -> ""), parts);
+        return ofParts(new SearchTarget(tenant, item, subject, row -> ""), parts);
     }
 
     /**
      * Searches the use of the auto-delete exchanges that lose their last binding with the queue, and of the queues that
      * send it dead letters.
      */
-    Look ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
+    SearchStep ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
         String subject = "an auto-delete exchange that ends with queue " + group.name() + "/" + queue;
-        Sought sought =
-                new Sought(tenant, ItemNames.queue(tenant.name(), group.name(), queue), subject, ShardUseSearch::ledTo);
+        SearchTarget target =
+                new SearchTarget(tenant, ItemNames.queue(tenant.name(), group.name(), queue), subject, ShardUseSearch::ledTo);
         UsePage.Query query = UsePage.Query.of(group.id(), Subject.ROUTING, queueId, "");
         return firstOf(List.of(
-                look(sought, group, query),
-                ofDeadLetters(sought, "queue " + group.name() + "/" + queue, group, query)));
+                step(target, group, query),
+                ofDeadLetters(target, "queue " + group.name() + "/" + queue, group, query)));
     }
 
     /**
      * Searches for a queue or exchange in use whose dead letters or unroutable messages can reach the queue. Such a
      * <em>fallback queue</em> is empty as long as nothing fails. The findings stop only changes that check settings.
      */
-    Look ofFallback(TenantRecord tenant, List<QueuePart> parts, GroupRoutes routes, String item) {
+    SearchStep ofFallback(TenantRecord tenant, List<QueuePart> parts, GroupRoutes routes, String item) {
         GroupRecord group = parts.get(0).group();
         QueueRecord queue = parts.get(0).queue();
         String subject = "queue " + QueuePart.addressOf(parts);
-        Sought sought =
-                new Sought(tenant, item, subject, row -> "it may take the unroutable messages of an exchange, ");
-        Look deadLetters = queue.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
+        SearchTarget target =
+                new SearchTarget(tenant, item, subject, row -> "it may take the unroutable messages of an exchange, ");
+        SearchStep deadLetters = queue.name().equals(QueueOption.DEFAULT_DEAD_LETTER_QUEUE)
                 ? ofGroups(tenant, List.of(group), subject, item)
-                : ofDeadLetters(sought, subject, group, UsePage.Query.of(group.id(), Subject.ROUTING, queue.id(), ""));
-        Look unroutable = () -> routes.alternateRoutesTo(queue.name())
+                : ofDeadLetters(target, subject, group, UsePage.Query.of(group.id(), Subject.ROUTING, queue.id(), ""));
+        SearchStep unroutable = () -> routes.alternateRoutesTo(queue.name())
                 .compose(changes -> firstOf(changes.stream()
-                                .map(change -> look(sought, group, UsePage.Query.of(group.id(), change)))
+                                .map(change -> step(target, group, UsePage.Query.of(group.id(), change)))
                                 .toList())
                         .get())
-                .otherwise(silent(sought, group));
+                .otherwise(unavailable(target, group));
         return () -> firstOf(List.of(deadLetters, unroutable))
                 .get()
                 .map(found -> found.stream()
@@ -133,13 +133,13 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                         .toList());
     }
 
-    private Look ofDeadLetters(Sought route, String subject, GroupRecord group, UsePage.Query query) {
-        Sought sought = new Sought(
+    private SearchStep ofDeadLetters(SearchTarget route, String subject, GroupRecord group, UsePage.Query query) {
+        SearchTarget target = new SearchTarget(
                 route.tenant,
                 route.item,
                 subject,
                 row -> row.name().isEmpty() ? "" : "it may take the dead letters of queue " + row.name() + ", ");
-        return look(sought, group, query.about(Subject.DEAD_LETTERS));
+        return step(target, group, query.about(Subject.DEAD_LETTERS));
     }
 
     private static String ledTo(UsePage.Row row) {
@@ -151,18 +151,18 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
      *
      * @param others whether to search all subscriptions except the named one
      */
-    Look ofSubscriptions(TenantRecord tenant, List<QueuePart> parts, String name, boolean others, String item) {
+    SearchStep ofSubscriptions(TenantRecord tenant, List<QueuePart> parts, String name, boolean others, String item) {
         String queue = QueuePart.addressOf(parts);
-        Sought sought = others
-                ? new Sought(
+        SearchTarget target = others
+                ? new SearchTarget(
                         tenant,
                         item,
                         "a subscription that queue " + queue + " loses",
                         row -> row.name().isEmpty() ? "" : "'" + row.name() + "', ")
-                : new Sought(tenant, item, "subscription '" + name + "' of " + queue, row -> "");
+                : new SearchTarget(tenant, item, "subscription '" + name + "' of " + queue, row -> "");
         Subject subject = others ? Subject.OTHER_SUBSCRIPTIONS : Subject.SUBSCRIPTION;
         return firstOf(
-                parts.stream().map(part -> look(sought, part, subject, name)).toList());
+                parts.stream().map(part -> step(target, part, subject, name)).toList());
     }
 
     /**
@@ -170,15 +170,15 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
      *
      * @param groups home groups with their siblings
      */
-    Look ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
+    SearchStep ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
         return firstOf(groups.stream()
                 .flatMap(group -> {
-                    Sought sought =
-                            new Sought(tenant, item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
+                    SearchTarget target =
+                            new SearchTarget(tenant, item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
                     return Stream.of(
-                            look(sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, 0, "")),
+                            step(target, group, UsePage.Query.of(group.id(), Subject.QUEUES, 0, "")),
                             ofConsumerGroups(
-                                    sought, tenant, group, group.queues().values()));
+                                    target, tenant, group, group.queues().values()));
                 })
                 .toList());
     }
@@ -194,52 +194,52 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
 
     public Removal ofTemporary(TenantRecord tenant, GroupRecord group, String name, boolean deletes) {
         String item = ItemNames.queue(tenant.name(), group.name(), name);
-        Sought sought = new Sought(tenant, item, "queue " + group.name() + "/" + name, row -> "");
+        SearchTarget target = new SearchTarget(tenant, item, "queue " + group.name() + "/" + name, row -> "");
         long queueId = LocalQueueIds.of(group.id(), name);
-        Look own = look(sought, group, UsePage.Query.of(group.id(), Subject.QUEUES, queueId, ""));
-        return removal(sought, deletes ? firstOf(List.of(own, ofSources(tenant, group, name, queueId))) : own);
+        SearchStep own = step(target, group, UsePage.Query.of(group.id(), Subject.QUEUES, queueId, ""));
+        return removal(target, deletes ? firstOf(List.of(own, ofSources(tenant, group, name, queueId))) : own);
     }
 
     Removal ofRouting(TenantRecord tenant, GroupRecord group, RoutingChange change) {
-        Sought sought;
+        SearchTarget target;
         if (change instanceof RoutingChange.Unbind unbind) {
             BindingSpec binding = unbind.binding();
             String subject = "binding " + group.name() + "/" + binding.source() + " -> " + binding.destination() + " '"
                     + binding.key() + "'";
-            sought = new Sought(
+            target = new SearchTarget(
                     tenant, ItemNames.binding(tenant.name(), group.name(), binding), subject, ShardUseSearch::ledTo);
         } else if (change instanceof RoutingChange.DeleteExchange delete) {
             String item = ItemNames.of("exchange", tenant.name(), group.name(), delete.name());
-            sought = new Sought(tenant, item, "exchange " + group.name() + "/" + delete.name(), ShardUseSearch::ledTo);
+            target = new SearchTarget(tenant, item, "exchange " + group.name() + "/" + delete.name(), ShardUseSearch::ledTo);
         } else if (change instanceof RoutingChange.PutPolicy put) {
-            sought = ofPolicy(tenant, group, put.policy().name());
+            target = ofPolicy(tenant, group, put.policy().name());
         } else if (change instanceof RoutingChange.DeletePolicy delete) {
-            sought = ofPolicy(tenant, group, delete.name());
+            target = ofPolicy(tenant, group, delete.name());
         } else {
             return Removal.nothing(tenant.name());
         }
         UsePage.Query query = UsePage.Query.of(group.id(), change);
-        Look look = firstOf(List.of(look(sought, group, query), ofDeadLetters(sought, sought.subject, group, query)));
+        SearchStep step = firstOf(List.of(step(target, group, query), ofDeadLetters(target, target.subject, group, query)));
         // Most policies take no route away, so their consequences keep the items of their queues.
         return change.feature() == FormatFeature.POLICIES
-                ? new Removal(tenant.name(), "", requester -> unlessNoPolicyRoutes(sought, group, look))
-                : removal(sought, look);
+                ? new Removal(tenant.name(), "", requester -> unlessNoPolicyRoutes(target, group, step))
+                : removal(target, step);
     }
 
     /**
      * Runs the search, unless no policy sets a route. That is checked only in format versions that do not record use,
      * where the search could only report "may be in use".
      */
-    private Future<List<UseFinding>> unlessNoPolicyRoutes(Sought sought, GroupRecord group, Look look) {
+    private Future<List<UseFinding>> unlessNoPolicyRoutes(SearchTarget target, GroupRecord group, SearchStep step) {
         if (control.state().has(FormatFeature.LAST_USE) || !control.state().has(FormatFeature.POLICIES)) {
-            return look.get();
+            return step.get();
         } else if (!group.ready()) {
             return Future.succeededFuture(List.of());
         }
         return GroupPolicies.all(shards, group)
                 .compose(all ->
-                        all.stream().anyMatch(ShardUseSearch::routes) ? look.get() : Future.succeededFuture(List.of()))
-                .otherwise(silent(sought, group));
+                        all.stream().anyMatch(ShardUseSearch::routes) ? step.get() : Future.succeededFuture(List.of()))
+                .otherwise(unavailable(target, group));
     }
 
     private static boolean routes(PolicySpec policy) {
@@ -249,70 +249,70 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     }
 
     /** Searches the use of a queue whose dead letters no longer go the same way because a policy changes. */
-    Look ofPolicyRoute(TenantRecord tenant, String policy, List<QueuePart> parts) {
-        Sought sought = ofPolicy(tenant, parts.get(0).group(), policy);
+    SearchStep ofPolicyRoute(TenantRecord tenant, String policy, List<QueuePart> parts) {
+        SearchTarget target = ofPolicy(tenant, parts.get(0).group(), policy);
         String detail = "queue " + parts.get(0).queue().name() + ", ";
-        return ofParts(new Sought(tenant, sought.item, sought.subject, row -> detail), parts);
+        return ofParts(new SearchTarget(tenant, target.item, target.subject, row -> detail), parts);
     }
 
-    UseFinding ofSilentPolicy(TenantRecord tenant, GroupRecord group, String policy) {
-        return silent(ofPolicy(tenant, group, policy), group).get(0);
+    UseFinding ofUnavailablePolicy(TenantRecord tenant, GroupRecord group, String policy) {
+        return unavailable(ofPolicy(tenant, group, policy), group).get(0);
     }
 
-    private static Sought ofPolicy(TenantRecord tenant, GroupRecord group, String name) {
-        return new Sought(
+    private static SearchTarget ofPolicy(TenantRecord tenant, GroupRecord group, String name) {
+        return new SearchTarget(
                 tenant,
                 ItemNames.of("policy", tenant.name(), group.name(), name),
                 "an alternate or dead-letter exchange that policy " + group.name() + "/" + name + " changes",
                 row -> row.name().isEmpty() ? "" : "queue " + row.name() + ", ");
     }
 
-    private static Removal removal(Sought sought, Look look) {
-        return new Removal(sought.tenant.name(), sought.item, requester -> look.get());
+    private static Removal removal(SearchTarget target, SearchStep step) {
+        return new Removal(target.tenant.name(), target.item, requester -> step.get());
     }
 
-    private Look look(Sought sought, QueuePart part, Subject subject, String name) {
+    private SearchStep step(SearchTarget target, QueuePart part, Subject subject, String name) {
         GroupRecord group = part.group();
-        return look(
-                sought,
+        return step(
+                target,
                 group,
                 UsePage.Query.of(group.id(), subject, part.queue().id(), name));
     }
 
     /** Returns the search for one query. A group that is not ready counts as unused, since clients cannot reach it. */
-    private Look look(Sought sought, GroupRecord group, UsePage.Query query) {
+    private SearchStep step(SearchTarget target, GroupRecord group, UsePage.Query query) {
         if (!control.state().has(FormatFeature.LAST_USE)) {
-            return () -> Future.succeededFuture(List.of(UseFinding.unknown(sought.item, sought.subject, NEEDS_FORMAT)));
+            return () -> Future.succeededFuture(List.of(UseFinding.unknown(target.item, target.subject, NEEDS_FORMAT)));
         }
         return () -> group.ready()
-                ? pages(sought, group, query).otherwise(silent(sought, group))
+                ? pages(target, group, query).otherwise(unavailable(target, group))
                 : Future.succeededFuture(List.of());
     }
 
-    private static List<UseFinding> silent(Sought sought, GroupRecord group) {
-        return List.of(UseFinding.unknown(sought.item, sought.subject, "group '" + group.name() + "' did not respond"));
+    private static List<UseFinding> unavailable(SearchTarget target, GroupRecord group) {
+        return List.of(UseFinding.unknown(target.item, target.subject, "group '" + group.name() + "' did not respond"));
     }
 
-    private Future<List<UseFinding>> pages(Sought sought, GroupRecord group, UsePage.Query query) {
+    private Future<List<UseFinding>> pages(SearchTarget target, GroupRecord group, UsePage.Query query) {
         return Surveys.withTimeout(shards.ask(group.shard(), ShardQuestion.USE, query))
                 .compose(page -> {
                     List<UseFinding> found = page.rows().stream()
                             .filter(row -> row.idleMs() != UsePage.UNUSED_HERE)
-                            .map(sought::of)
+                            .map(target::of)
                             .sorted((one, other) -> Boolean.compare(other.known(), one.known()))
                             .limit(1)
                             .toList();
                     if (!found.isEmpty()) {
                         return Future.succeededFuture(found);
                     }
-                    List<Look> further = new ArrayList<>();
+                    List<SearchStep> further = new ArrayList<>();
                     for (UsePage.Row row : page.rows()) {
-                        Sought behind =
-                                new Sought(sought.tenant, sought.item, sought.subject, any -> sought.detail.apply(row));
-                        further.add(ofParts(behind, sought.tenant.parts(group.name(), row.name())));
+                        SearchTarget behind =
+                                new SearchTarget(target.tenant, target.item, target.subject, any -> target.detail.apply(row));
+                        further.add(ofParts(behind, target.tenant.parts(group.name(), row.name())));
                     }
                     if (page.nextId() != 0) {
-                        further.add(() -> pages(sought, group, query.after(page.nextId())));
+                        further.add(() -> pages(target, group, query.after(page.nextId())));
                     }
                     return firstOf(further).get();
                 });
@@ -322,29 +322,29 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
      * Searches the committed offsets of consumer groups, which are in the home group. A paused Kafka consumer fetches
      * nothing, but its group has offsets.
      */
-    private Look ofConsumerGroups(
-            Sought sought, TenantRecord tenant, GroupRecord group, Collection<QueueRecord> queues) {
+    private SearchStep ofConsumerGroups(
+            SearchTarget target, TenantRecord tenant, GroupRecord group, Collection<QueueRecord> queues) {
         List<Long> topicIds = queues.stream()
                 .filter(queue -> queue.form() == GroupForm.STREAM)
                 .map(queue -> queue.lastingId(tenant.id()))
                 .toList();
         return () -> topicIds.isEmpty() || group.holdsPartitions() || !group.ready()
                 ? Future.succeededFuture(List.of())
-                : consumerGroups(sought, group, topicIds, "").otherwise(silent(sought, group));
+                : consumerGroups(target, group, topicIds, "").otherwise(unavailable(target, group));
     }
 
     private Future<List<UseFinding>> consumerGroups(
-            Sought sought, GroupRecord home, List<Long> topicIds, String after) {
-        var query = new ConsumerGroupPage.Query(home.id(), "", after, CONSUMER_GROUPS_A_PAGE, true);
+            SearchTarget target, GroupRecord home, List<Long> topicIds, String after) {
+        var query = new ConsumerGroupPage.Query(home.id(), "", after, CONSUMER_GROUPS_PER_PAGE, true);
         return Surveys.withTimeout(shards.ask(home.shard(), ShardQuestion.CONSUMER_GROUPS, query))
                 .compose(page -> {
                     List<UseFinding> found = page.rows().stream()
                             .flatMap(row -> evidence(row, topicIds))
                             .limit(1)
-                            .map(evidence -> UseFinding.found(sought.item, sought.subject, evidence))
+                            .map(evidence -> UseFinding.found(target.item, target.subject, evidence))
                             .toList();
                     return found.isEmpty() && !page.next().isEmpty()
-                            ? consumerGroups(sought, home, topicIds, page.next())
+                            ? consumerGroups(target, home, topicIds, page.next())
                             : Future.succeededFuture(found);
                 });
     }
@@ -378,11 +378,11 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
      * Returns a search that runs these steps until one has findings. It runs one at a time, because a shard applies no
      * entries while it serves a query.
      */
-    static Look firstOf(List<Look> looks) {
-        return () -> Future.future(done -> next(looks.iterator(), done));
+    static SearchStep firstOf(List<SearchStep> steps) {
+        return () -> Future.future(done -> next(steps.iterator(), done));
     }
 
-    private static void next(Iterator<Look> left, Promise<List<UseFinding>> done) {
+    private static void next(Iterator<SearchStep> left, Promise<List<UseFinding>> done) {
         while (left.hasNext()) {
             Future<List<UseFinding>> found = left.next().get();
             if (!found.succeeded() || !found.result().isEmpty()) {

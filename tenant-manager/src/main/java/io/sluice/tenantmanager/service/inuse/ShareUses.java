@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.control.shares.Shares;
 import io.sluice.tenantmanager.control.shares.TenantShares;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import io.sluice.tenantmanager.service.forecast.UseFinding;
-import io.sluice.tenantmanager.service.inuse.ShardUseSearch.Look;
+import io.sluice.tenantmanager.service.inuse.ShardUseSearch.SearchStep;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Predicate;
@@ -57,7 +57,7 @@ record ShareUses(Shares shares, TenantRecord tenant) {
     }
 
     /** Looks for the first offer or link that the deletion of these queues would stop. */
-    Look ofDeletion(String item, String subject, Predicate<SharedQueue> deleted) {
+    SearchStep ofDeletion(String item, String subject, Predicate<SharedQueue> deleted) {
         TenantShares own = shares.of(tenant.id());
         Predicate<SharedQueue> stops = deleted.and(queue -> queue.firstIn(tenant) != null);
         Stream<String> offers = own.offers().stream()

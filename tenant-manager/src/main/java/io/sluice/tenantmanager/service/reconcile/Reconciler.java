@@ -123,7 +123,7 @@ public final class Reconciler implements AutoCloseable {
                 byGroup.computeIfAbsent(lane(task), any -> new ArrayList<>()).add(task);
             }
         }
-        inTurn(byGroup.keySet()).forEach(group -> {
+        failedLast(byGroup.keySet()).forEach(group -> {
             if (busyGroups.size() < MAX_GROUPS_AT_ONCE) {
                 busyGroups.add(group);
                 next(group, byGroup.getOrDefault(group, List.of()), 0);
@@ -136,11 +136,11 @@ public final class Reconciler implements AutoCloseable {
         return task.kind() == ShardTask.Kind.MOVE_GROUP ? -task.groupId() : task.groupId();
     }
 
-    private List<Long> inTurn(Set<Long> groups) {
-        List<Long> turns = new ArrayList<>(groups);
-        turns.removeAll(failedGroups);
-        failedGroups.stream().filter(groups::contains).forEach(turns::add);
-        return turns;
+    private List<Long> failedLast(Set<Long> groups) {
+        List<Long> ordered = new ArrayList<>(groups);
+        ordered.removeAll(failedGroups);
+        failedGroups.stream().filter(groups::contains).forEach(ordered::add);
+        return ordered;
     }
 
     private void next(long group, List<ShardTask> tasks, int position) {
@@ -153,7 +153,7 @@ public final class Reconciler implements AutoCloseable {
             next(group, List.of(), 0);
             return;
         }
-        int end = together(tasks, position);
+        int end = batchEnd(tasks, position);
         // Read the tasks again, since their group may have moved to another shard.
         List<ShardTask> batch = tasks.subList(position, end).stream()
                 .map(task -> state.task(task.id()))
@@ -189,7 +189,7 @@ public final class Reconciler implements AutoCloseable {
      * Returns the end of the batch of tasks that begins at this position. Tasks for queues are sent together, because a
      * tenant may have thousands, and a shard ignores a definition that is older than its own.
      */
-    private static int together(List<ShardTask> tasks, int position) {
+    private static int batchEnd(List<ShardTask> tasks, int position) {
         int end = position;
         while (end < tasks.size() && end - position < MAX_QUEUES_AT_ONCE && isQueue(tasks.get(end))) {
             end++;

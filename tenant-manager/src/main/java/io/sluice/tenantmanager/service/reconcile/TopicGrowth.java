@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * @param second partition 1, which may be the added one
  */
 record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart second, QueuePart added) {
-    private static final int AT_ONCE = 100;
+    private static final int PAGE_SIZE = 100;
 
     Future<Boolean> isUnderWay() {
         return page(added, "", 0).map(DurablePage::growing);
@@ -51,7 +51,7 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
      * partition 0 alone, unless partition 1 is new itself.
      */
     private Future<Predicate<String>> ofWholeTopic(String after, Set<String> names) {
-        return page(second, after, AT_ONCE).compose(page -> {
+        return page(second, after, PAGE_SIZE).compose(page -> {
             if (page.growing()) {
                 return Future.succeededFuture(name -> true);
             }
@@ -61,7 +61,7 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
     }
 
     private Future<Void> copyAfter(String name, BiPredicate<String, SubscriptionMode> wanted) {
-        return page(first, name, AT_ONCE)
+        return page(first, name, PAGE_SIZE)
                 .compose(page -> modesAfter(name, page.next(), new HashMap<>())
                         .compose(modes -> copy(page.subscriptions().stream()
                                 .map(each -> new CopySubscriptionCommand(
@@ -85,11 +85,11 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
         return PartitionCalls.withTimeout(
                         home,
                         shards.subscriptions(
-                                home.shard(), home.id(), first.queue().id(), name, AT_ONCE))
+                                home.shard(), home.id(), first.queue().id(), name, PAGE_SIZE))
                 .compose(found -> {
                     found.forEach(each -> modes.put(each.name(), each.mode()));
                     String reached =
-                            found.size() < AT_ONCE ? "" : found.get(AT_ONCE - 1).name();
+                            found.size() < PAGE_SIZE ? "" : found.get(PAGE_SIZE - 1).name();
                     return reached.isEmpty() || !last.isEmpty() && reached.compareTo(last) >= 0
                             ? Future.succeededFuture(modes)
                             : modesAfter(reached, last, modes);

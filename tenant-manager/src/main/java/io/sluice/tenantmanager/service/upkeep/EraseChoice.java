@@ -37,7 +37,7 @@ final class EraseChoice {
      * @param storageQuota returns the quota of the tenant with that id; negative for none
      * @param shortLived tests whether the tenant with that id is deleted, and was short-lived
      */
-    record Room(
+    record Capacity(
             long heapBytes,
             long freeDiskBytes,
             boolean diskShort,
@@ -45,31 +45,31 @@ final class EraseChoice {
             LongPredicate shortLived) {}
 
     /** The items of one tenant in the order of their eviction, and their total size. */
-    private record Holding(ArrayDeque<DeletedItem> items, long size) {}
+    private record TenantItems(ArrayDeque<DeletedItem> items, long size) {}
 
     private EraseChoice(List<DeletedItem> items) {
         this.items = items;
     }
 
     /** Returns the items to erase with their reasons, oldest first. */
-    static Map<DeletedItem, String> of(List<DeletedItem> items, long nowMs, Room room) {
+    static Map<DeletedItem, String> of(List<DeletedItem> items, long nowMs, Capacity capacity) {
         EraseChoice choice = new EraseChoice(items);
         items.stream().filter(item -> item.eraseMs() <= nowMs).forEach(item -> choice.chosen.put(item, DUE));
         for (List<DeletedItem> own : choice.byTenant(items)) {
-            long quota = room.storageQuota.applyAsLong(own.get(0).tenantId());
+            long quota = capacity.storageQuota.applyAsLong(own.get(0).tenantId());
             if (quota >= 0) {
                 choice.trim(own, EraseChoice::bytes, quota + largest(own), "more is kept than the storage quota");
             }
             choice.trim(own, item -> item.parts().size(), Bounds.QUEUES_PER_TENANT, "too many are kept");
         }
-        choice.fit(room);
+        choice.fit(capacity);
         return choice.chosen;
     }
 
-    private void fit(Room room) {
+    private void fit(Capacity capacity) {
         Map<Boolean, List<DeletedItem>> byShortLived = items.stream()
                 .filter(item -> !chosen.containsKey(item))
-                .collect(Collectors.partitioningBy(item -> room.shortLived.test(item.tenantId())));
+                .collect(Collectors.partitioningBy(item -> capacity.shortLived.test(item.tenantId())));
         long othersBytes = byShortLived.getOrDefault(false, List.of()).stream()
                 .mapToLong(EraseChoice::heapBytes)
                 .sum();
@@ -78,17 +78,17 @@ final class EraseChoice {
         trim(
                 byShortLived.getOrDefault(true, List.of()),
                 EraseChoice::heapBytes,
-                Math.max(0, room.heapBytes - othersBytes),
+                Math.max(0, capacity.heapBytes - othersBytes),
                 "memory needed");
-        trim(items, EraseChoice::heapBytes, room.heapBytes, "memory needed");
-        if (room.diskShort) {
+        trim(items, EraseChoice::heapBytes, capacity.heapBytes, "memory needed");
+        if (capacity.diskShort) {
             trim(
                     items,
                     item -> item.contents() == null ? KEPT_ON_SHORT_DISK_BYTES + 1 : bytes(item),
                     KEPT_ON_SHORT_DISK_BYTES,
                     "disk space needed");
         } else {
-            trim(items, EraseChoice::bytes, room.freeDiskBytes + largest(items), "disk space needed");
+            trim(items, EraseChoice::bytes, capacity.freeDiskBytes + largest(items), "disk space needed");
         }
     }
 
@@ -98,24 +98,24 @@ final class EraseChoice {
         }
         // An item that can never fit is erased first, so that no other item is erased in vain.
         some.stream().filter(item -> size.applyAsLong(item) > max).forEach(item -> chosen.putIfAbsent(item, reason));
-        PriorityQueue<Holding> tenants =
-                new PriorityQueue<>(Comparator.comparingLong(Holding::size).reversed());
+        PriorityQueue<TenantItems> tenants =
+                new PriorityQueue<>(Comparator.comparingLong(TenantItems::size).reversed());
         for (List<DeletedItem> own : byTenant(
                 some.stream().filter(item -> size.applyAsLong(item) > 0).toList())) {
             // Subscriptions are erased before queues, since each counts the whole backlog that it shares with others.
             own.sort(Comparator.comparing(DeletedItem::mayHaveMessages)
                     .thenComparing(item -> !item.isSubscription())
                     .thenComparingLong(DeletedItem::id));
-            tenants.add(new Holding(
+            tenants.add(new TenantItems(
                     new ArrayDeque<>(own), own.stream().mapToLong(size).sum()));
         }
-        long sum = tenants.stream().mapToLong(Holding::size).sum();
+        long sum = tenants.stream().mapToLong(TenantItems::size).sum();
         while (sum > max) {
-            Holding largest = tenants.remove();
+            TenantItems largest = tenants.remove();
             DeletedItem item = largest.items.remove();
             chosen.put(item, reason);
             sum -= size.applyAsLong(item);
-            tenants.add(new Holding(largest.items, largest.size - size.applyAsLong(item)));
+            tenants.add(new TenantItems(largest.items, largest.size - size.applyAsLong(item)));
         }
     }
 

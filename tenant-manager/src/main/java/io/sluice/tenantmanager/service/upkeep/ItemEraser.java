@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class ItemEraser implements AutoCloseable {
     // Log collectors filter by the name that this logger was released with.
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.ItemEraser");
-    private static final long LOOK_EVERY_MS = 1_000;
-    private static final int MAX_A_COMMAND = 100;
+    private static final long SCAN_INTERVAL_MS = 1_000;
+    private static final int MAX_PER_COMMAND = 100;
     private static final int MAX_AT_ONCE = 2_000;
     private static final long UNKNOWN_DISK_BYTES = Long.MAX_VALUE / 2;
 
@@ -64,7 +64,7 @@ public final class ItemEraser implements AutoCloseable {
         this.state = state;
         this.nowMs = nowMs;
         this.propose = propose;
-        this.timer = parts.vertx().setPeriodic(LOOK_EVERY_MS, id -> look());
+        this.timer = parts.vertx().setPeriodic(SCAN_INTERVAL_MS, id -> scan());
     }
 
     public void lead(boolean now) {
@@ -76,7 +76,7 @@ public final class ItemEraser implements AutoCloseable {
         if (contents.messages() == 0) {
             return Future.succeededFuture(true);
         }
-        DeletedItem added = imagined(tenant, contents);
+        DeletedItem added = hypotheticalItem(tenant, contents);
         return parts.vertx()
                 .executeBlocking(() -> !choose(List.of(added), tenantsById()).containsKey(added), false);
     }
@@ -90,7 +90,7 @@ public final class ItemEraser implements AutoCloseable {
                 || state.offboarding().items().of(tenant.id()).isEmpty()) {
             return Future.succeededFuture(List.of());
         }
-        DeletedItem added = imagined(tenant, contents);
+        DeletedItem added = hypotheticalItem(tenant, contents);
         return parts.vertx()
                 .executeBlocking(
                         () -> {
@@ -104,11 +104,11 @@ public final class ItemEraser implements AutoCloseable {
                         false);
     }
 
-    private static DeletedItem imagined(TenantRecord tenant, KeptContents contents) {
+    private static DeletedItem hypotheticalItem(TenantRecord tenant, KeptContents contents) {
         return new DeletedItem(Long.MAX_VALUE, tenant.id(), "", List.of(), 0, "", Long.MAX_VALUE, contents, null);
     }
 
-    private void look() {
+    private void scan() {
         Offboarding kept = state.offboarding();
         if (!leads || (kept.items().isEmpty() && kept.keys().isEmpty()) || !busy.compareAndSet(false, true)) {
             return;
@@ -132,9 +132,9 @@ public final class ItemEraser implements AutoCloseable {
         List<ControlCommand> commands = keyCommands(tenants);
         batches.forEach((batch, items) -> {
             TenantRecord tenant = tenants.get(batch.tenantId);
-            for (int from = 0; tenant != null && from < items.size(); from += MAX_A_COMMAND) {
+            for (int from = 0; tenant != null && from < items.size(); from += MAX_PER_COMMAND) {
                 commands.add(command(
-                        tenant, items.subList(from, Math.min(items.size(), from + MAX_A_COMMAND)), batch.reason));
+                        tenant, items.subList(from, Math.min(items.size(), from + MAX_PER_COMMAND)), batch.reason));
             }
         });
         return commands;
@@ -146,7 +146,7 @@ public final class ItemEraser implements AutoCloseable {
         KeyEraseChoice.of(state.offboarding().keys().all(), nowMs.getAsLong(), heapBytes)
                 .forEach((tenantId, byReason) -> byReason.forEach((reason, ids) -> {
                     TenantRecord tenant = tenants.get(tenantId);
-                    if (tenant != null && commands.size() < MAX_A_COMMAND) {
+                    if (tenant != null && commands.size() < MAX_PER_COMMAND) {
                         List<Long> some = ids.stream().limit(MAX_AT_ONCE).toList();
                         commands.add(new KeptKeyCommand.EraseKeys(tenant.name(), tenantId, some, reason));
                     }
@@ -188,7 +188,7 @@ public final class ItemEraser implements AutoCloseable {
         return EraseChoice.of(
                 items,
                 nowMs.getAsLong(),
-                new EraseChoice.Room(
+                new EraseChoice.Capacity(
                         Math.max(heap.capacityBytes() / HEAP_PARTS_ALWAYS_KEPT, spareBytes),
                         nodes.stream()
                                 .mapToLong(ClusterView.Node::freeDiskBytes)

@@ -20,7 +20,7 @@ final class KeyEraseChoice {
     static final int MAX_PER_TENANT = Bounds.KEYS_PER_TENANT;
 
     /** The API keys of one tenant, oldest deletion first, and their total heap. */
-    private record Holding(ArrayDeque<KeptKey> keys, long bytes) {}
+    private record TenantItems(ArrayDeque<KeptKey> keys, long bytes) {}
 
     private KeyEraseChoice() {}
 
@@ -41,22 +41,22 @@ final class KeyEraseChoice {
                         .add(kept);
             }
         }
-        PriorityQueue<Holding> tenants =
-                new PriorityQueue<>(Comparator.comparingLong(Holding::bytes).reversed());
+        PriorityQueue<TenantItems> tenants =
+                new PriorityQueue<>(Comparator.comparingLong(TenantItems::bytes).reversed());
         for (ArrayDeque<KeptKey> own : byTenant.values()) {
             while (own.size() > MAX_PER_TENANT) {
                 choose(own.remove(), "too many are kept", chosen);
             }
             tenants.add(
-                    new Holding(own, own.stream().mapToLong(KeptKey::heapBytes).sum()));
+                    new TenantItems(own, own.stream().mapToLong(KeptKey::heapBytes).sum()));
         }
-        long sum = tenants.stream().mapToLong(Holding::bytes).sum();
+        long sum = tenants.stream().mapToLong(TenantItems::bytes).sum();
         while (sum > heapBytes) {
-            Holding largest = tenants.remove();
+            TenantItems largest = tenants.remove();
             KeptKey kept = largest.keys.remove();
             choose(kept, "memory needed", chosen);
             sum -= kept.heapBytes();
-            tenants.add(new Holding(largest.keys, largest.bytes - kept.heapBytes()));
+            tenants.add(new TenantItems(largest.keys, largest.bytes - kept.heapBytes()));
         }
         return chosen;
     }

@@ -66,7 +66,7 @@ final class PurgeChoice {
      * @param heapBytes the size of this node's heap
      * @param freeDiskBytes the free disk space of the fullest node
      */
-    record Room(long freeHeapBytes, long heapBytes, long freeDiskBytes, boolean diskShort) {}
+    record Capacity(long freeHeapBytes, long heapBytes, long freeDiskBytes, boolean diskShort) {}
 
     record Purge(Kept kept, String reason) {
         boolean isEarly() {
@@ -82,7 +82,7 @@ final class PurgeChoice {
      * @param added a tenant that is about to be deleted, or null. It is among the result if it does not fit, even with
      *     a chosen grace period.
      */
-    static List<Purge> of(List<Kept> kept, @Nullable Kept added, long nowMs, Room room) {
+    static List<Purge> of(List<Kept> kept, @Nullable Kept added, long nowMs, Capacity capacity) {
         PurgeChoice choice = new PurgeChoice();
         for (Kept each : kept) {
             if (each.tenant.purgeMs() <= nowMs) {
@@ -96,8 +96,8 @@ final class PurgeChoice {
         if (added != null) {
             choice.others.put(added.id(), added);
         }
-        choice.fitDisk(room);
-        choice.fitHeap(Math.max(room.heapBytes / HEAP_PARTS_ALWAYS_KEPT, room.freeHeapBytes / 2));
+        choice.fitDisk(capacity);
+        choice.fitHeap(Math.max(capacity.heapBytes / HEAP_PARTS_ALWAYS_KEPT, capacity.freeHeapBytes / 2));
         return choice.purges;
     }
 
@@ -105,20 +105,20 @@ final class PurgeChoice {
      * Returns whether a tenant that is about to be deleted would fit if there were no tenants with a chosen grace
      * period.
      */
-    static boolean fitsWithoutGuaranteed(List<Kept> kept, Kept added, long nowMs, Room room) {
+    static boolean fitsWithoutGuaranteed(List<Kept> kept, Kept added, long nowMs, Capacity capacity) {
         List<Kept> others =
                 kept.stream().filter(each -> !each.tenant.hasChosenGrace()).toList();
-        return of(others, added, nowMs, room).stream().noneMatch(each -> each.kept.id() == added.id());
+        return of(others, added, nowMs, capacity).stream().noneMatch(each -> each.kept.id() == added.id());
     }
 
     /** Purges the oldest tenants of at least average size, since purging small ones would not help. */
-    private void fitDisk(Room room) {
+    private void fitDisk(Capacity capacity) {
         long guaranteedBytes = sum(guaranteed, Kept::diskBytes);
         while (true) {
             long bytes = sum(others.values(), Kept::diskBytes);
             // The largest tenant is exempt, because it fitted before its deletion.
             long largestBytes = Math.max(largestOnDisk(guaranteed), largestOnDisk(others.values()));
-            long maxBytes = room.diskShort ? 0 : largestBytes + room.freeDiskBytes - guaranteedBytes;
+            long maxBytes = capacity.diskShort ? 0 : largestBytes + capacity.freeDiskBytes - guaranteedBytes;
             if (bytes <= Math.max(maxBytes, KEPT_ON_SHORT_DISK_BYTES)) {
                 return;
             }

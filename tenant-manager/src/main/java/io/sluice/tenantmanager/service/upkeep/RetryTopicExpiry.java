@@ -91,7 +91,7 @@ public final class RetryTopicExpiry implements AutoCloseable {
     private void round() {
         if (leads.getAsBoolean() && state.has(FormatFeature.CLIENT_EXPIRY) && busy.compareAndSet(false, true)) {
             vertx.executeBlocking(this::candidates, false)
-                    .compose(batches -> inTurn(batches, this::expireIdle))
+                    .compose(batches -> sequentially(batches, this::expireIdle))
                     .onComplete(ended -> busy.set(false));
         }
     }
@@ -133,7 +133,7 @@ public final class RetryTopicExpiry implements AutoCloseable {
     private Future<?> expireIdle(Batch batch) {
         var query = new IdleQueues.Query(batch.group.id(), List.copyOf(batch.topics.keySet()), idleMs);
         return shards.ask(batch.group.shard(), ShardQuestion.IDLE_QUEUES, query)
-                .compose(idle -> inTurn(
+                .compose(idle -> sequentially(
                         idle.queueIds().stream().map(batch.topics::get).toList(),
                         topic -> closeAndDelete(batch.tenant, batch.group, topic)));
     }
@@ -162,7 +162,7 @@ public final class RetryTopicExpiry implements AutoCloseable {
     }
 
     /** Runs one step at a time, and continues after a failure. */
-    private <T> Future<Void> inTurn(List<T> items, Function<T, Future<?>> step) {
+    private <T> Future<Void> sequentially(List<T> items, Function<T, Future<?>> step) {
         Future<Void> last = Future.succeededFuture();
         for (T item : items) {
             // The timer keeps steps that complete at once from nesting.

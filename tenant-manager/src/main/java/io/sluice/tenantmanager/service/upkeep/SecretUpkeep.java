@@ -39,7 +39,7 @@ public final class SecretUpkeep implements AutoCloseable {
     private static final long PAUSE_MS = 500;
 
     /** The maximum wait, because the cluster's time may jump forward while a timer runs. */
-    private static final long LONGEST_WAIT_MS = 10_000;
+    private static final long MAX_WAIT_MS = 10_000;
 
     /** The maximum number of secrets that one scan re-encrypts. Each of these changes triggers another scan. */
     private static final int SEALED_AT_ONCE = 100;
@@ -75,7 +75,7 @@ public final class SecretUpkeep implements AutoCloseable {
     /** Schedules a scan, because a control entry may have created or rotated an API key. */
     public void changed() {
         if (leads && planned.compareAndSet(false, true)) {
-            context.runOnContext(any -> lookIn(PAUSE_MS));
+            context.runOnContext(any -> scanIn(PAUSE_MS));
         }
     }
 
@@ -84,12 +84,12 @@ public final class SecretUpkeep implements AutoCloseable {
         changed();
     }
 
-    private void lookIn(long delayMs) {
+    private void scanIn(long delayMs) {
         vertx.cancelTimer(timer);
-        timer = vertx.setTimer(delayMs, fired -> look());
+        timer = vertx.setTimer(delayMs, fired -> scan());
     }
 
-    private void look() {
+    private void scan() {
         planned.set(false);
         if (!leads) {
             return;
@@ -114,15 +114,15 @@ public final class SecretUpkeep implements AutoCloseable {
                     nextMs = Math.min(nextMs, old.endsMs());
                 }
                 if (sealed.size() < SEALED_AT_ONCE) {
-                    key.secrets().forEach(secret -> sealAnew(tenant, key, secret, sealed));
+                    key.secrets().forEach(secret -> reseal(tenant, key, secret, sealed));
                 }
             }
             keptKeys(tenant)
                     .takeWhile(key -> sealed.size() < SEALED_AT_ONCE)
-                    .forEach(key -> key.secrets().forEach(secret -> sealAnew(tenant, key, secret, sealed)));
+                    .forEach(key -> key.secrets().forEach(secret -> reseal(tenant, key, secret, sealed)));
         }
         if (nextMs < Long.MAX_VALUE) {
-            lookIn(Math.min(nextMs - now, LONGEST_WAIT_MS));
+            scanIn(Math.min(nextMs - now, MAX_WAIT_MS));
         }
         expired.forEach(command -> perform(command, "it has expired"));
         ended.forEach(command -> perform(command, "the old secret has ended"));
@@ -140,7 +140,7 @@ public final class SecretUpkeep implements AutoCloseable {
     private Stream<ControlCommand> sealKept(TenantRecord tenant) {
         List<SealSecret> due = new ArrayList<>();
         Stream.concat(tenant.keys().values().stream(), keptKeys(tenant))
-                .forEach(key -> key.secrets().forEach(secret -> sealAnew(tenant, key, secret, due)));
+                .forEach(key -> key.secrets().forEach(secret -> reseal(tenant, key, secret, due)));
         return due.stream()
                 .map(seal -> new OffboardingCommand.SealKeptSecret(
                         tenant.name(), tenant.account(), seal.key(), seal.id(), seal.sealed()));
@@ -159,10 +159,10 @@ public final class SecretUpkeep implements AutoCloseable {
         propose.apply(new LimitCommand.ExpireRules(tenant.name()))
                 .onFailure(failure ->
                         LOG.warn("a limit of tenant {} could not be ended yet: {}", tenant.name(), failure.toString()));
-        return now + LONGEST_WAIT_MS;
+        return now + MAX_WAIT_MS;
     }
 
-    private void sealAnew(TenantRecord tenant, Key key, Key.Secret secret, List<SealSecret> due) {
+    private void reseal(TenantRecord tenant, Key key, Key.Secret secret, List<SealSecret> due) {
         Key.Signing signing = key.signing();
         String before = secret.sealed();
         if (signing == null || before == null || secrets.isCurrent(before)) {

@@ -37,7 +37,7 @@ import org.slf4j.event.Level;
 public final class TenantPurger implements AutoCloseable {
     // Log collectors filter by the name that this logger was released with.
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.TenantPurger");
-    private static final long LOOK_EVERY_MS = 1_000;
+    private static final long SCAN_INTERVAL_MS = 1_000;
     private static final int MAX_AT_ONCE = 32;
     private static final int MAX_NAMED = 10;
     private static final long UNKNOWN_DISK_BYTES = Long.MAX_VALUE / 2;
@@ -86,7 +86,7 @@ public final class TenantPurger implements AutoCloseable {
         this.nowMs = nowMs;
         this.propose = propose;
         this.memory = memory;
-        this.timer = parts.vertx().setPeriodic(LOOK_EVERY_MS, id -> look());
+        this.timer = parts.vertx().setPeriodic(SCAN_INTERVAL_MS, id -> scan());
     }
 
     public void lead(boolean now) {
@@ -103,8 +103,8 @@ public final class TenantPurger implements AutoCloseable {
     private Forecast forecast(DeletedTenant deleted) {
         List<Kept> kept = measureKept();
         Kept added = measure(deleted);
-        PurgeChoice.Room room = room(kept, deleted);
-        List<Purge> early = PurgeChoice.of(kept, added, nowMs.getAsLong(), room).stream()
+        PurgeChoice.Capacity capacity = capacity(kept, deleted);
+        List<Purge> early = PurgeChoice.of(kept, added, nowMs.getAsLong(), capacity).stream()
                 .filter(Purge::isEarly)
                 .toList();
         Optional<Purge> own = early.stream()
@@ -116,7 +116,7 @@ public final class TenantPurger implements AutoCloseable {
         boolean empty = own.get().kept().messages() == 0;
         Fate fate = empty ? Fate.PURGED : Fate.KEPT;
         if (deleted.hasChosenGrace()
-                || (!empty && PurgeChoice.fitsWithoutGuaranteed(kept, added, nowMs.getAsLong(), room))) {
+                || (!empty && PurgeChoice.fitsWithoutGuaranteed(kept, added, nowMs.getAsLong(), capacity))) {
             fate = Fate.REFUSED;
         }
         return new Forecast(fate, own.get().reason(), describe(early));
@@ -133,7 +133,7 @@ public final class TenantPurger implements AutoCloseable {
         return purges.size() > MAX_NAMED ? names + " and " + (purges.size() - MAX_NAMED) + " more" : names;
     }
 
-    private void look() {
+    private void scan() {
         if (!leads || state.offboarding().kept().isEmpty() || !busy.compareAndSet(false, true)) {
             return;
         }
@@ -148,21 +148,21 @@ public final class TenantPurger implements AutoCloseable {
                                 "the purge of a deleted tenant will be retried: {}",
                                 count.cause().toString());
                     } else if (count.result() == MAX_AT_ONCE) {
-                        look();
+                        scan();
                     }
                 });
     }
 
     private List<Purge> choose() {
         List<Kept> kept = measureKept();
-        return PurgeChoice.of(kept, null, nowMs.getAsLong(), room(kept, null));
+        return PurgeChoice.of(kept, null, nowMs.getAsLong(), capacity(kept, null));
     }
 
     private List<Kept> measureKept() {
         return state.offboarding().kept().values().stream().map(this::measure).toList();
     }
 
-    private PurgeChoice.Room room(List<Kept> kept, @Nullable DeletedTenant added) {
+    private PurgeChoice.Capacity capacity(List<Kept> kept, @Nullable DeletedTenant added) {
         List<ClusterView.Node> nodes = parts.cluster().nodes().stream()
                 .filter(node -> node.alive() && node.freeDiskBytes() >= 0)
                 .toList();
@@ -172,7 +172,7 @@ public final class TenantPurger implements AutoCloseable {
                 - memory.advancedForNewTenantsBytes()
                 - kept.stream().mapToLong(each -> heap.heldBytes(each.id())).sum()
                 - (added == null ? 0 : heap.heldBytes(added.record().id()));
-        return new PurgeChoice.Room(
+        return new PurgeChoice.Capacity(
                 heap.capacityBytes() - livingBytes,
                 Runtime.getRuntime().maxMemory(),
                 nodes.stream().mapToLong(ClusterView.Node::freeDiskBytes).reduce(UNKNOWN_DISK_BYTES, Math::min),

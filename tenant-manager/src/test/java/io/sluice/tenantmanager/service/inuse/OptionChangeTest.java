@@ -55,7 +55,7 @@ class OptionChangeTest {
         "maxBytes, 400000, false, HARMFUL",
         "maxBytes, 2000000, false, HARMLESS"
     })
-    void aNewLimitIsComparedWithThePeak(String option, long value, boolean restarted, Judgement.Level expected) {
+    void aNewLimitIsComparedWithThePeak(String option, long value, boolean restarted, HarmVerdict.Level expected) {
         assertThat(OptionChange.between(QueueOptions.DEFAULT, QueueOptions.DEFAULT.with(Map.of(option, value))))
                 .singleElement()
                 .extracting(change ->
@@ -63,10 +63,10 @@ class OptionChangeTest {
                 .isEqualTo(expected);
     }
 
-    private static Judgement.Level gravest(QueueOptions before, QueueOptions after, OptionChange.Use use) {
+    private static HarmVerdict.Level gravest(QueueOptions before, QueueOptions after, OptionChange.Use use) {
         return OptionChange.between(before, after).stream()
                 .map(change -> change.judge(use))
-                .reduce(Judgement.HARMLESS, Judgement::or)
+                .reduce(HarmVerdict.HARMLESS, HarmVerdict::or)
                 .level();
     }
 
@@ -78,7 +78,7 @@ class OptionChangeTest {
         assertThat(OptionChange.between(QueueOptions.DEFAULT, topic))
                 .filteredOn(change -> change.option() == QueueOption.MODES)
                 .extracting(change -> change.judge(use(60, false)).level())
-                .containsExactly(Judgement.Level.HARMFUL);
+                .containsExactly(HarmVerdict.Level.HARMFUL);
     }
 
     /** The queue has had no backlog, but more arrivals in a minute than its limit of 50. */
@@ -87,10 +87,10 @@ class OptionChangeTest {
         QueueOptions own = QueueOptions.DEFAULT.with(QueueOption.MAX_MESSAGES, 50L);
         QueueOptions fromPolicy =
                 PolicySpec.of("p", "q", "all", 0, Map.of("max-length", 50)).over(QueueOptions.DEFAULT);
-        assertThat(gravest(own, fromPolicy, use(2, true))).isEqualTo(Judgement.Level.WARNING);
-        assertThat(gravest(fromPolicy, own, use(2, true))).isEqualTo(Judgement.Level.WARNING);
-        assertThat(gravest(own, fromPolicy, use(60, false))).isEqualTo(Judgement.Level.HARMFUL);
-        assertThat(gravest(fromPolicy, own, use(60, false))).isEqualTo(Judgement.Level.HARMFUL);
+        assertThat(gravest(own, fromPolicy, use(2, true))).isEqualTo(HarmVerdict.Level.WARNING);
+        assertThat(gravest(fromPolicy, own, use(2, true))).isEqualTo(HarmVerdict.Level.WARNING);
+        assertThat(gravest(own, fromPolicy, use(60, false))).isEqualTo(HarmVerdict.Level.HARMFUL);
+        assertThat(gravest(fromPolicy, own, use(60, false))).isEqualTo(HarmVerdict.Level.HARMFUL);
     }
 
     @ParameterizedTest
@@ -104,7 +104,7 @@ class OptionChangeTest {
         "maxBytesOf, messages, bodies, HARMLESS",
         "maxBytesOf, bodies, messages, HARMFUL"
     })
-    void aRuleOfAFullQueueMayOnlyLoosen(String option, String from, String to, Judgement.Level expected) {
+    void aRuleOfAFullQueueMayOnlyLoosen(String option, String from, String to, HarmVerdict.Level expected) {
         QueueOptions full = QueueOptions.DEFAULT.with(Map.of("maxBytes", 5_000L, "bounds", "ready"));
         assertThat(gravest(full.with(Map.of(option, from)), full.with(Map.of(option, to)), use(60, false)))
                 .isEqualTo(expected);
@@ -113,7 +113,7 @@ class OptionChangeTest {
     /** The record shows no backlog, but 120 arrivals in one step. */
     @ParameterizedTest
     @CsvSource({"120, UNKNOWN", "121, WARNING"})
-    void aQueueThatMayHaveRejectedPublishesCannotBeginToDrop(long maxMessages, Judgement.Level expected) {
+    void aQueueThatMayHaveRejectedPublishesCannotBeginToDrop(long maxMessages, HarmVerdict.Level expected) {
         QueuePast.Point minute = new QueuePast.Point(60_000, 300_000, 0, 0, 0, 120, 120);
         OptionChange.Use busy = use(1, false);
         QueueLoad load = new QueueLoad(
@@ -131,7 +131,7 @@ class OptionChangeTest {
         "ttlMs, 3600000, HARMFUL",
         "ttlMs, 3600001, WARNING"
     })
-    void aFailedMessageMustOutliveItsRedeliveryDelay(String option, long value, Judgement.Level expected) {
+    void aFailedMessageMustOutliveItsRedeliveryDelay(String option, long value, HarmVerdict.Level expected) {
         QueueOptions before = QueueOptions.DEFAULT.with(
                 Map.of("ttlMs", 7_200_000L, "redeliveryDelayMs", 3_600_000L, "maxRedeliveryDelayMs", 7_200_000L));
         assertThat(gravest(before, before.with(Map.of(option, value)), use(60, false)))
@@ -141,15 +141,15 @@ class OptionChangeTest {
     @Test
     void orderingGetsAWarningWhenItIsSwitchedOn() {
         QueueOptions ordered = QueueOptions.DEFAULT.with(QueueOption.ORDER_BY_KEY, true);
-        assertThat(gravest(QueueOptions.DEFAULT, ordered, use(60, false))).isEqualTo(Judgement.Level.WARNING);
-        assertThat(gravest(ordered, QueueOptions.DEFAULT, use(60, false))).isEqualTo(Judgement.Level.HARMFUL);
+        assertThat(gravest(QueueOptions.DEFAULT, ordered, use(60, false))).isEqualTo(HarmVerdict.Level.WARNING);
+        assertThat(gravest(ordered, QueueOptions.DEFAULT, use(60, false))).isEqualTo(HarmVerdict.Level.HARMFUL);
     }
 
     @Test
     void aDelayMayExceedTheTtl() {
         QueueOptions before = QueueOptions.DEFAULT.with(QueueOption.TTL_MS, 5_000L);
         assertThat(gravest(before, before.with(QueueOption.DELAY_MS, 10_000L), use(60, false)))
-                .isEqualTo(Judgement.Level.WARNING);
+                .isEqualTo(HarmVerdict.Level.WARNING);
     }
 
     @ParameterizedTest
@@ -169,10 +169,10 @@ class OptionChangeTest {
         "kafka.message.timestamp.before.max.ms, 3600, 9999999999999999999, HARMLESS",
         "kafka.segment.ms, 1000, 1, HARMLESS"
     })
-    void aLabelIsJudgedByTheValueThatItsAdapterUses(String label, String from, String to, Judgement.Level expected) {
+    void aLabelIsJudgedByTheValueThatItsAdapterUses(String label, String from, String to, HarmVerdict.Level expected) {
         assertThat(LabelChange.between(Map.of(label, from), Map.of(label, to)).stream()
                         .map(change -> change.judge(use(60, false)))
-                        .reduce(Judgement.HARMLESS, Judgement::or)
+                        .reduce(HarmVerdict.HARMLESS, HarmVerdict::or)
                         .level())
                 .isEqualTo(expected);
     }

@@ -33,7 +33,7 @@ class EraseChoiceTest {
         return EraseChoice.of(
                         items,
                         nowMs,
-                        new EraseChoice.Room(heapBytes, AMPLE, diskShort, tenant -> quota, tenant -> tenant >= 100))
+                        new EraseChoice.Capacity(heapBytes, AMPLE, diskShort, tenant -> quota, tenant -> tenant >= 100))
                 .keySet()
                 .stream()
                 .map(DeletedItem::id)

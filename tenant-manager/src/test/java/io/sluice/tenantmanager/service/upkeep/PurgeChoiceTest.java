@@ -55,12 +55,12 @@ class PurgeChoiceTest {
 
     private static List<String> purges(long nowMs, long freeGb, boolean diskShort, Kept... kept) {
         return describe(
-                PurgeChoice.of(List.of(kept), null, nowMs, new PurgeChoice.Room(freeGb * GB, GB, GB, diskShort)));
+                PurgeChoice.of(List.of(kept), null, nowMs, new PurgeChoice.Capacity(freeGb * GB, GB, GB, diskShort)));
     }
 
     /** There is heap for two tenants. */
     private static List<String> ifAdded(Kept added, Kept... kept) {
-        return describe(PurgeChoice.of(List.of(kept), added, 0, new PurgeChoice.Room(4 * GB, GB, GB, false)));
+        return describe(PurgeChoice.of(List.of(kept), added, 0, new PurgeChoice.Capacity(4 * GB, GB, GB, false)));
     }
 
     private static List<String> describe(List<Purge> purges) {
@@ -134,11 +134,11 @@ class PurgeChoiceTest {
     @Test
     void chosenGracePeriodsAreBlamedOnlyIfTheTenantWouldFitWithoutThem() {
         List<Kept> kept = List.of(chosen("tiny", 1, 1, 1));
-        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Room(9 * GB, GB, GB, true)))
+        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Capacity(9 * GB, GB, GB, true)))
                 .isFalse();
-        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Room(GB, GB, GB, false)))
+        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Capacity(GB, GB, GB, false)))
                 .isFalse();
-        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Room(2 * GB, GB, GB, false)))
+        assertThat(PurgeChoice.fitsWithoutGuaranteed(kept, large, 0, new PurgeChoice.Capacity(2 * GB, GB, GB, false)))
                 .isTrue();
     }
 }

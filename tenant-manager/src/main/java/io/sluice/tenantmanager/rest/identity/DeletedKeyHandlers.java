@@ -16,7 +16,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /** Undeletes and erases soft-deleted API keys, which are those that were revoked with a grace period. */
-public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
+public record DeletedKeyHandlers(ControlState state, ChangeResponder changes) {
     public void undelete(Request request) {
         TenantRecord tenant = request.tenant(state);
         KeptKey kept = find(request, tenant);
@@ -34,12 +34,12 @@ public record KeptKeyHandlers(ControlState state, ChangeResponder changes) {
     private KeptKey find(Request request, TenantRecord tenant) {
         String name = request.path("key");
         long id = request.longParameter("id", 0);
-        Key living = tenant.keys().get(name);
+        Key current = tenant.keys().get(name);
         return state.offboarding().keys().named(tenant.id(), name).stream()
                 .filter(kept ->
-                        id != 0 ? kept.id() == id : living == null || kept.key().createdMs() <= living.createdMs())
+                        id != 0 ? kept.id() == id : current == null || kept.key().createdMs() <= current.createdMs())
                 .reduce((earlier, later) -> later)
-                .orElseThrow(() -> Declined.notFound((id == 0 && living != null
+                .orElseThrow(() -> Declined.notFound((id == 0 && current != null
                                 ? "API key " + name + " is valid, and no earlier key of that name"
                                 : "no deleted API key " + name + (id == 0 ? "" : " with id " + id))
                         + " can be undeleted: `sluice deleted list` shows the soft-deleted items, and the audit log shows the erased ones"));

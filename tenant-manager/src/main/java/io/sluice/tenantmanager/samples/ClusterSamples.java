@@ -10,25 +10,25 @@ import java.util.TreeMap;
  * Stores the last samples of each node, and sums them for each tenant. A node that has stopped sending no longer
  * counts. Safe for any thread.
  */
-final class SampleBoard {
+final class ClusterSamples {
     /** A node's samples expire after three missed ones. */
-    private static final long SILENT_NS = 3_500_000_000L;
+    private static final long EXPIRY_NS = 3_500_000_000L;
 
-    private final Map<String, Heard> nodes = new HashMap<>();
+    private final Map<String, Received> nodes = new HashMap<>();
 
-    private record Heard(long atNs, List<TenantSample> tenants) {}
+    private record Received(long atNs, List<TenantSample> tenants) {}
 
     synchronized void take(String node, List<TenantSample> tenants, long nowNs) {
-        nodes.put(node, new Heard(nowNs, tenants));
+        nodes.put(node, new Received(nowNs, tenants));
     }
 
     /** Returns the sums of the active tenants, sorted by name. */
     synchronized List<TenantSample> tenants(long nowNs) {
-        nodes.values().removeIf(node -> nowNs - node.atNs() > SILENT_NS);
+        nodes.values().removeIf(node -> nowNs - node.atNs() > EXPIRY_NS);
         Map<String, double[]> sums = new TreeMap<>();
-        for (Heard node : nodes.values()) {
+        for (Received node : nodes.values()) {
             for (TenantSample tenant : node.tenants()) {
-                add(sums.computeIfAbsent(tenant.tenant(), any -> new double[Figure.COUNT]), tenant);
+                add(sums.computeIfAbsent(tenant.tenant(), any -> new double[SampledMetric.COUNT]), tenant);
             }
         }
         List<TenantSample> tenants = new ArrayList<>();
@@ -41,10 +41,10 @@ final class SampleBoard {
      * throttle a tenant at once.
      */
     private static void add(double[] sum, TenantSample tenant) {
-        for (Figure figure : Figure.values()) {
-            int i = figure.ordinal();
-            double value = tenant.get(figure);
-            sum[i] = figure.kind() == Figure.Kind.HELD_BACK_MS ? Math.max(sum[i], value) : sum[i] + value;
+        for (SampledMetric metric : SampledMetric.values()) {
+            int i = metric.ordinal();
+            double value = tenant.get(metric);
+            sum[i] = metric.kind() == SampledMetric.Kind.THROTTLED_MS ? Math.max(sum[i], value) : sum[i] + value;
         }
     }
 }

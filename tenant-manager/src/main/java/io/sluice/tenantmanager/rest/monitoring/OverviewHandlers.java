@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Serves the console's overview from the traffic samples: the current rates of the cluster or a tenant, the most
  * important finding, a tenant's history, and the list of tenants.
  */
-public final class NowHandlers {
+public final class OverviewHandlers {
     /**
      * The number of tenants that the console lists. The console sends no limit, because validating a parameter is a
      * third of the cost of this request.
@@ -38,10 +38,10 @@ public final class NowHandlers {
     private static final Column PUBLISHED = Column.ALL.get(0);
 
     /** Tenants that are refused, throttled or waiting come first, then the most active ones. */
-    private static final Comparator<TenantSample> BY_WEIGHT = Comparator.comparing(
+    private static final Comparator<TenantSample> BY_IMPORTANCE = Comparator.comparing(
                     (TenantSample tenant) -> tenant.refusedPerSecond() == 0)
             .thenComparing(
-                    Comparator.comparingDouble(TenantSample::heldBackShare).reversed())
+                    Comparator.comparingDouble(TenantSample::throttledShare).reversed())
             .thenComparing(
                     Comparator.comparingDouble(TenantSample::bytesPerSecond).reversed())
             .thenComparing(Comparator.comparingDouble(TenantSample::waiting).reversed())
@@ -51,7 +51,7 @@ public final class NowHandlers {
     private final Samples samples;
     private final ClusterView cluster;
     private final GrowingBacklogs backlogs;
-    private volatile @Nullable Made made;
+    private volatile @Nullable CachedResponse cached;
 
     /**
      * The inputs that determine a response, and so the key of the cached one.
@@ -59,11 +59,11 @@ public final class NowHandlers {
      * @param sample the number of the sample
      * @param changes the number of the last change of the definitions
      */
-    private record Asked(long sample, long changes, int limit, boolean recent) {}
+    private record CacheKey(long sample, long changes, int limit, boolean recent) {}
 
-    private record Made(Asked asked, Buffer answer) {}
+    private record CachedResponse(CacheKey key, Buffer answer) {}
 
-    public NowHandlers(ControlState state, Samples samples, ClusterView cluster, GrowingBacklogs backlogs) {
+    public OverviewHandlers(ControlState state, Samples samples, ClusterView cluster, GrowingBacklogs backlogs) {
         this.backlogs = backlogs;
         this.state = state;
         this.samples = samples;
@@ -76,16 +76,16 @@ public final class NowHandlers {
      */
     public void now(Request request) {
         Samples.Newest newest = samples.newest();
-        Asked asked = new Asked(
+        CacheKey key = new CacheKey(
                 newest.number(),
                 state.changes(),
                 request.intParameter("limit", DEFAULT_LIMIT),
                 request.isTrue("recent"));
-        Made last = made;
-        if (last == null || !last.asked().equals(asked)) {
-            last = new Made(
-                    asked, now(newest.tenants(), asked.limit(), asked.recent()).toBuffer());
-            made = last;
+        CachedResponse last = cached;
+        if (last == null || !last.key().equals(key)) {
+            last = new CachedResponse(
+                    key, now(newest.tenants(), key.limit(), key.recent()).toBuffer());
+            cached = last;
         }
         request.answer(200, last.answer());
     }
@@ -93,7 +93,7 @@ public final class NowHandlers {
     private JsonObject now(List<TenantSample> active, int limit, boolean recent) {
         List<TenantSample> tenants = active.stream()
                 .filter(tenant -> state.tenant(tenant.tenant()) != null)
-                .sorted(BY_WEIGHT)
+                .sorted(BY_IMPORTANCE)
                 .toList();
         JsonArray rows = new JsonArray();
         double written =
@@ -126,10 +126,10 @@ public final class NowHandlers {
 
     /** Lists all tenants, including those without traffic. */
     public void listTenants(Request request) {
-        boolean withFigures = request.isTrue("figures");
+        boolean withStatistics = request.isTrue("figures");
         request.answer(
                 200,
-                () -> Pages.byName(request, "tenants", state.tenants(), withFigures ? this::summary : Views::summary));
+                () -> Pages.byName(request, "tenants", state.tenants(), withStatistics ? this::summary : Views::summary));
     }
 
     private JsonObject summary(TenantRecord tenant) {
@@ -177,9 +177,9 @@ public final class NowHandlers {
     }
 
     private static JsonObject row(TenantSample tenant) {
-        JsonObject row = figures(tenant).put("tenant", tenant.tenant());
-        if (!tenant.heldBack().isEmpty()) {
-            row.put("limits", byLimit(tenant.heldBack()));
+        JsonObject row = statistics(tenant).put("tenant", tenant.tenant());
+        if (!tenant.throttled().isEmpty()) {
+            row.put("limits", byLimit(tenant.throttled()));
         }
         if (!tenant.refused().isEmpty()) {
             row.put("refused", byLimit(tenant.refused()));
@@ -187,7 +187,7 @@ public final class NowHandlers {
         return row;
     }
 
-    private static JsonObject figures(TenantSample tenant) {
+    private static JsonObject statistics(TenantSample tenant) {
         JsonObject json = new JsonObject();
         Column.ALL.forEach(
                 column -> json.put(column.name(), Views.rounded(column.value().applyAsDouble(tenant))));

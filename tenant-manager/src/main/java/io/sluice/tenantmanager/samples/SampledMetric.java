@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The metrics that are sampled for each tenant, with their series in {@code /metrics}. Nodes send each other the values
  * in this order, so new constants must come last.
  */
-enum Figure {
+enum SampledMetric {
     PUBLISHED(Kind.EVENTS, "sluice_published_total"),
     CONFIRMED(Kind.EVENTS, "sluice_confirmed_total"),
     DELIVERED(Kind.EVENTS, "sluice_delivered_total"),
@@ -21,11 +21,11 @@ enum Figure {
     UNACKED(Kind.LEVEL, "sluice_unacked"),
     STORAGE_BYTES(Kind.LEVEL, "sluice_storage_bytes"),
     CONNECTIONS(Kind.LEVEL, "sluice_connections"),
-    HELD_BY_PUBLISH_MESSAGES(Kind.HELD_BACK_MS, LimitName.PUBLISH_MESSAGES),
-    HELD_BY_PUBLISH_BYTES(Kind.HELD_BACK_MS, LimitName.PUBLISH_BYTES),
-    HELD_BY_DELIVER_MESSAGES(Kind.HELD_BACK_MS, LimitName.DELIVER_MESSAGES),
-    HELD_BY_DELIVER_BYTES(Kind.HELD_BACK_MS, LimitName.DELIVER_BYTES),
-    HELD_BY_OPERATIONS(Kind.HELD_BACK_MS, LimitName.OPERATIONS),
+    THROTTLED_BY_PUBLISH_MESSAGES(Kind.THROTTLED_MS, LimitName.PUBLISH_MESSAGES),
+    THROTTLED_BY_PUBLISH_BYTES(Kind.THROTTLED_MS, LimitName.PUBLISH_BYTES),
+    THROTTLED_BY_DELIVER_MESSAGES(Kind.THROTTLED_MS, LimitName.DELIVER_MESSAGES),
+    THROTTLED_BY_DELIVER_BYTES(Kind.THROTTLED_MS, LimitName.DELIVER_BYTES),
+    THROTTLED_BY_OPERATIONS(Kind.THROTTLED_MS, LimitName.OPERATIONS),
     REFUSED_FOR_CONNECTIONS(Kind.REFUSALS, LimitName.CONNECTIONS),
     REFUSED_FOR_STORAGE_BYTES(Kind.REFUSALS, LimitName.STORAGE_BYTES),
     REFUSED_FOR_MESSAGE_BYTES(Kind.REFUSALS, LimitName.MESSAGE_BYTES),
@@ -34,7 +34,7 @@ enum Figure {
     LOG_COMMANDS(Kind.EVENTS, "sluice_log_commands_total"),
     LOG_BYTES(Kind.EVENTS, "sluice_log_bytes_total"),
     QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups"),
-    HELD_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total"),
+    THROTTLED_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total"),
     BACKLOG(Kind.LEVEL, "sluice_backlog"),
     EXPIRY_HOLDS(Kind.LEVEL, "sluice_expiry_holds"),
     HUNG_QUEUES(Kind.LEVEL, "sluice_hung_queues");
@@ -51,18 +51,18 @@ enum Figure {
         /** A gauge. */
         LEVEL,
         /** A counter of the milliseconds for which a rate limit has throttled the tenant. */
-        HELD_BACK_MS,
+        THROTTLED_MS,
         /** A counter of the requests that were refused because a quota was used up. */
         REFUSALS
     }
 
-    Figure(Kind kind, String series) {
+    SampledMetric(Kind kind, String series) {
         this.kind = kind;
         this.series = series;
         this.limit = null;
     }
 
-    Figure(Kind kind, LimitName limit) {
+    SampledMetric(Kind kind, LimitName limit) {
         this.kind = kind;
         this.series = (kind == Kind.REFUSALS ? "sluice_refused_total/" : "sluice_throttled_ms_total/") + limit.label();
         this.limit = limit;
@@ -73,8 +73,8 @@ enum Figure {
     }
 
     /** Returns the metrics of a kind, one for each limit. */
-    static List<Figure> aboutLimits(Kind kind) {
-        return Arrays.stream(values()).filter(figure -> figure.kind == kind).toList();
+    static List<SampledMetric> aboutLimits(Kind kind) {
+        return Arrays.stream(values()).filter(metric -> metric.kind == kind).toList();
     }
 
     /** Returns the name of the series in {@link io.sluice.metrics.ReadableMeters#read}. */

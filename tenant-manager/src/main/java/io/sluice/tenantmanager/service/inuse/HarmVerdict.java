@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param reason the evidence with its numbers, as text for people
  */
-record Judgement(Level level, String reason) {
-    static final Judgement HARMLESS = new Judgement(Level.HARMLESS, "");
+record HarmVerdict(Level level, String reason) {
+    static final HarmVerdict HARMLESS = new HarmVerdict(Level.HARMLESS, "");
 
     /** A limit that is less than this multiple of the use gets a warning. */
     static final int HEADROOM = 2;
@@ -23,32 +23,32 @@ record Judgement(Level level, String reason) {
         HARMFUL
     }
 
-    static Judgement warning(String reason) {
-        return new Judgement(Level.WARNING, reason);
+    static HarmVerdict warning(String reason) {
+        return new HarmVerdict(Level.WARNING, reason);
     }
 
-    static Judgement unknown(String reason) {
-        return new Judgement(Level.UNKNOWN, reason);
+    static HarmVerdict unknown(String reason) {
+        return new HarmVerdict(Level.UNKNOWN, reason);
     }
 
-    static Judgement harmful(String reason) {
-        return new Judgement(Level.HARMFUL, reason);
+    static HarmVerdict harmful(String reason) {
+        return new HarmVerdict(Level.HARMFUL, reason);
     }
 
     /** Returns the verdict for a change that harms any object in use. */
-    static Judgement inUse(UseFinding finding) {
+    static HarmVerdict inUse(UseFinding finding) {
         return finding.known() ? harmful(finding.what()) : unknown(finding.what());
     }
 
     /** Returns the verdict for a change whose object could not be examined. */
-    static Judgement unjudged(HarmRule rule) {
+    static HarmVerdict unjudged(HarmRule rule) {
         return rule.check() == HarmRule.Check.WARNING || rule.check() == HarmRule.Check.BROKER
                 ? warning(Searches.NO_RESPONSE)
                 : unknown(Searches.NO_RESPONSE);
     }
 
     /** Compares a limit with the peak use. A limit below the use is harmful, and one close above it gets a warning. */
-    static Judgement of(long limit, long used, String evidence) {
+    static HarmVerdict of(long limit, long used, String evidence) {
         if (limit < used) {
             return harmful(evidence);
         }
@@ -56,7 +56,7 @@ record Judgement(Level level, String reason) {
     }
 
     /** Returns the more severe of the two verdicts, or this one if they are equally severe. */
-    Judgement or(Judgement other) {
+    HarmVerdict or(HarmVerdict other) {
         return other.level.compareTo(level) > 0 ? other : this;
     }
 

@@ -26,7 +26,7 @@ import java.util.function.Function;
  * Handles the requests that list and delete a group's session states and temporary queues, and that purge such a queue.
  * Both are stored only in the group's data shard.
  */
-public record LocalsHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
+public record ClientStateHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
     private static final int DEFAULT_LIMIT = 100;
 
@@ -41,7 +41,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                         "presences",
                         "id",
                         found.total(),
-                        found.presences().stream().map(LocalsHandlers::view).toList()));
+                        found.presences().stream().map(ClientStateHandlers::view).toList()));
     }
 
     public void listQueues(Request request) {
@@ -55,7 +55,7 @@ public record LocalsHandlers(ControlState state, ChangeResponder changes, DataSh
                         "queues",
                         "name",
                         found.total(),
-                        found.queues().stream().map(LocalsHandlers::view).toList()));
+                        found.queues().stream().map(ClientStateHandlers::view).toList()));
     }
 
     private void list(

@@ -7,25 +7,25 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class SampleBoardTest {
+class ClusterSamplesTest {
     private static final long SECOND_NS = 1_000_000_000L;
 
-    private final SampleBoard board = new SampleBoard();
+    private final ClusterSamples board = new ClusterSamples();
 
     @Test
     void addsUpWhatTheNodesCountAndTakesTheLargestPauseOfThem() {
-        TenantSample here = tenant("acme", Map.of(Figure.PUBLISHED, 10.0, Figure.HELD_BY_PUBLISH_BYTES, 900.0));
-        TenantSample there = tenant("acme", Map.of(Figure.PUBLISHED, 5.0, Figure.HELD_BY_PUBLISH_BYTES, 700.0));
+        TenantSample here = tenant("acme", Map.of(SampledMetric.PUBLISHED, 10.0, SampledMetric.THROTTLED_BY_PUBLISH_BYTES, 900.0));
+        TenantSample there = tenant("acme", Map.of(SampledMetric.PUBLISHED, 5.0, SampledMetric.THROTTLED_BY_PUBLISH_BYTES, 700.0));
         board.take("n1", List.of(here), 0);
-        board.take("n2", SampleWire.samples(SampleWire.write("n2", List.of(there))), 0);
+        board.take("n2", SampleCodec.samples(SampleCodec.write("n2", List.of(there))), 0);
         TenantSample acme = board.tenants(0).get(0);
-        assertThat(acme.get(Figure.PUBLISHED)).isEqualTo(15);
-        assertThat(acme.heldBackShare()).isEqualTo(0.9);
+        assertThat(acme.get(SampledMetric.PUBLISHED)).isEqualTo(15);
+        assertThat(acme.throttledShare()).isEqualTo(0.9);
     }
 
     @Test
     void aSilentNodeNoLongerCounts() {
-        board.take("n1", List.of(tenant("acme", Map.of(Figure.PUBLISHED, 10.0))), 0);
+        board.take("n1", List.of(tenant("acme", Map.of(SampledMetric.PUBLISHED, 10.0))), 0);
         assertThat(board.tenants(3 * SECOND_NS)).hasSize(1);
         assertThat(board.tenants(4 * SECOND_NS)).isEmpty();
     }

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes and decodes the samples that nodes send each other: {@code {"node":"n1","tenants":{"acme":[512.3, …]}}}. */
-final class SampleWire {
+final class SampleCodec {
     private static final String NODE = "node";
     private static final String TENANTS = "tenants";
     private static final double TENTHS = 10;
 
-    private SampleWire() {}
+    private SampleCodec() {}
 
     static JsonObject write(String node, List<TenantSample> samples) {
         JsonObject tenants = new JsonObject();
@@ -35,7 +35,7 @@ final class SampleWire {
         JsonObject tenants = message.getJsonObject(TENANTS);
         for (String tenant : tenants.fieldNames()) {
             JsonArray sent = tenants.getJsonArray(tenant);
-            double[] values = new double[Figure.COUNT];
+            double[] values = new double[SampledMetric.COUNT];
             for (int i = 0; i < Math.min(values.length, sent.size()); i++) {
                 values[i] = sent.getDouble(i);
             }
