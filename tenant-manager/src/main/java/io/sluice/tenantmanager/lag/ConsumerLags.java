@@ -68,7 +68,7 @@ public record ConsumerLags(ControlState state, DataShards shards) {
         return shards.ask(
                         home.shard(),
                         ShardQuestion.CONSUMER_GROUPS,
-                        new ConsumerGroupPage.Query(home.id(), onlyId, after, max, true))
+                        new ConsumerGroupPage.Query(home.id(), onlyId, after, max, /* withOffsets= */ true))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .compose(stored -> withEnds(new Streams(tenant, home), stored));
     }
@@ -118,8 +118,11 @@ public record ConsumerLags(ControlState state, DataShards shards) {
             List<TopicLag> topics = new ArrayList<>();
             byTopic.forEach((topic, ofTopic) -> {
                 List<Position> positions = new ArrayList<>();
-                ofTopic.forEach((number, part) -> positions.add(
-                        Streams.position(number, -1, 0, reports.get(part.queue().id()))));
+                ofTopic.forEach((number, part) -> positions.add(Streams.position(
+                        number,
+                        /* offset= */ -1,
+                        /* committedMs= */ 0,
+                        reports.get(part.queue().id()))));
                 topics.add(new TopicLag(topic, MappedNames.queue(topic), positions));
             });
             return topics;

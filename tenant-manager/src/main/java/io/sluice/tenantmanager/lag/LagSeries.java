@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 public record LagSeries(String tenant, List<String> labels, List<Double> values) {
     public static final List<Meters.Column> COLUMNS = List.of(
             new Meters.Column("sluice_consumer_group_lag", "Stored offsets that a consumer group has not committed"),
-            new Meters.Column("sluice_consumer_group_missed", "Offsets that were deleted before a consumer group committed them"),
+            new Meters.Column(
+                    "sluice_consumer_group_missed", "Offsets that were deleted before a consumer group committed them"),
             new Meters.Column("sluice_consumer_group_offset", "Sum of a consumer group's committed offsets"),
             new Meters.Column("sluice_consumer_group_members", "Members of a consumer group"));
 

@@ -97,7 +97,9 @@ final class StalledPartitions {
         }
         String id = LagSeries.label(group.id());
         if (group.topics().isEmpty()) {
-            markAll(uncommitted.stream().limit(1).map(any -> new Position(tenant, home, id, NONE, 0)), nowMs);
+            markAll(
+                    uncommitted.stream().limit(1).map(any -> new Position(tenant, home, id, NONE, /* offset= */ 0)),
+                    nowMs);
             return;
         }
         List<Position> waiting = new ArrayList<>();

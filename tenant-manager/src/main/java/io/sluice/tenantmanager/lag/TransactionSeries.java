@@ -48,7 +48,8 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
     public static Future<TransactionSeries> collect(
             TransactionReader reader, TenantRecord tenant, Set<Integer> silentShards) {
 
-        Future<TransactionSeries> all = Future.succeededFuture(new TransactionSeries(tenant.name(), 0, 0, List.of()));
+        Future<TransactionSeries> all = Future.succeededFuture(
+                new TransactionSeries(tenant.name(), /* count= */ 0, /* oldestAgeMs= */ 0, List.of()));
         for (GroupRecord home : homes(tenant)) {
             all = all.compose(earlier -> silentShards.contains(home.shard())
                     ? Future.succeededFuture(earlier)

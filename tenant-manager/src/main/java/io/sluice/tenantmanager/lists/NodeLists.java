@@ -66,7 +66,8 @@ public final class NodeLists implements AutoCloseable {
         asked.put(cluster.self(), own == null ? Future.succeededFuture(new JsonArray()) : own.find(query));
         for (ClusterView.Node node : cluster.self().isEmpty() ? List.<ClusterView.Node>of() : cluster.nodes()) {
             asked.computeIfAbsent(
-                    node.id(), id -> node.alive() ? ask(list, id, query) : Future.failedFuture("the node does not respond"));
+                    node.id(),
+                    id -> node.alive() ? ask(list, id, query) : Future.failedFuture("the node does not respond"));
         }
         return Future.join(List.copyOf(asked.values())).transform(all -> Future.succeededFuture(merged(asked)));
     }

@@ -29,11 +29,11 @@ import io.sluice.tenantmanager.rest.monitoring.EventHandlers;
 import io.sluice.tenantmanager.rest.monitoring.OverviewHandlers;
 import io.sluice.tenantmanager.rest.monitoring.TenantMetrics;
 import io.sluice.tenantmanager.rest.monitoring.UsageHandlers;
+import io.sluice.tenantmanager.rest.queues.ClientStateHandlers;
 import io.sluice.tenantmanager.rest.queues.ConsumerGroupHandler;
 import io.sluice.tenantmanager.rest.queues.DecisionHandlers;
 import io.sluice.tenantmanager.rest.queues.DeletionHandlers;
 import io.sluice.tenantmanager.rest.queues.GroupHandlers;
-import io.sluice.tenantmanager.rest.queues.ClientStateHandlers;
 import io.sluice.tenantmanager.rest.queues.MessageHandlers;
 import io.sluice.tenantmanager.rest.queues.QueueInsights;
 import io.sluice.tenantmanager.rest.queues.RedriveHandlers;
@@ -377,7 +377,8 @@ public final class AdminRoutes {
         handlers.put("deletePresence", clientState::deleteSessionState);
         handlers.put("listLocalQueues", clientState::listQueues);
         handlers.put(
-                "deleteLocalQueue", new TemporaryQueueDeletion(control, changes, shards, clientState::deleteQueue)::delete);
+                "deleteLocalQueue",
+                new TemporaryQueueDeletion(control, changes, shards, clientState::deleteQueue)::delete);
         handlers.put("purgeLocalQueue", clientState::purgeQueue);
     }
 }

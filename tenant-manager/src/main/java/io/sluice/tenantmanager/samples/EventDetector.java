@@ -58,7 +58,7 @@ final class EventDetector {
                 String text = waitedForGrid.test(tenant.tenant(), limit.label())
                         ? AdmissionControl.slowGridText("limit " + limit.label())
                         : "The limit " + limit.label() + " is reached: clients are throttled.";
-                events.happened(Kind.RATE_REACHED, tenant.tenant(), limit.label(), text, 1);
+                events.happened(Kind.RATE_REACHED, tenant.tenant(), limit.label(), text, /* count= */ 1);
             }
         });
         tenant.refused().forEach((limit, perSecond) -> {
@@ -74,7 +74,9 @@ final class EventDetector {
         if (!node.alive()) {
             lost.add(node.id());
             happened(
-                    Kind.NODE_LOST, node.id(), "Node " + node.id() + " does not respond. The other nodes serve its clients.");
+                    Kind.NODE_LOST,
+                    node.id(),
+                    "Node " + node.id() + " does not respond. The other nodes serve its clients.");
         } else if (lost.remove(node.id())) {
             LOG.info("node {} responds again", node.id());
         }

@@ -96,7 +96,10 @@ final class History {
     }
 
     private static double load(TenantSample sample) {
-        return 1 + sample.get(SampledMetric.PUBLISHED) + sample.get(SampledMetric.DELIVERED) + sample.refusedPerSecond();
+        return 1
+                + sample.get(SampledMetric.PUBLISHED)
+                + sample.get(SampledMetric.DELIVERED)
+                + sample.refusedPerSecond();
     }
 
     synchronized void forget(String tenant) {

@@ -99,7 +99,8 @@ final class Peaks {
         raise(
                 track,
                 at + THROTTLED,
-                sample.get(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES) + sample.get(SampledMetric.THROTTLED_BY_PUBLISH_BYTES));
+                sample.get(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES)
+                        + sample.get(SampledMetric.THROTTLED_BY_PUBLISH_BYTES));
     }
 
     private static void raise(Track track, int index, double value) {

@@ -47,7 +47,8 @@ final class LeaderWatch implements AutoCloseable {
         boolean outdated = lag.isOverdue(ownIndex, heardIndex, System.nanoTime());
         if (outdated && !directory.isOutdated()) {
             LOG.warn(
-                    "the control log is applied up to {} here and up to {} elsewhere, and API keys may have been revoked:"
+                    "the control log is applied up to {} here and up to {} elsewhere,"
+                            + " and API keys may have been revoked:"
                             + " this node serves no clients until it has caught up",
                     ownIndex,
                     heardIndex);

@@ -162,7 +162,8 @@ final class Proposals implements AutoCloseable {
         }
         return answered && reply.failureCode() == TOO_LARGE
                 ? new IllegalArgumentException(message)
-                : new LogUnavailableException("node " + leader + " did not report whether the change was logged: " + message);
+                : new LogUnavailableException(
+                        "node " + leader + " did not report whether the change was logged: " + message);
     }
 
     private void received(Message<Buffer> message) {

@@ -179,7 +179,9 @@ class WrongInputIT {
                 + AdminServer.TOKEN + "\r\n\r\n";
         try (Socket socket = server.raw(request)) {
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(answer).startsWith("HTTP/1.1 400").contains("a % that is not followed by two hexadecimal digits");
+            assertThat(answer)
+                    .startsWith("HTTP/1.1 400")
+                    .contains("a % that is not followed by two hexadecimal digits");
         }
     }
 

@@ -18,10 +18,12 @@ class DiagnosisTest {
 
     private static final TenantSample REFUSED = tenant("full", Map.of(SampledMetric.REFUSED_FOR_STORAGE_BYTES, 12.0));
     private static final TenantSample HELD = tenant("fast", Map.of(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES, 940.0));
-    private static final TenantSample WAITS =
-            tenant("acme", Map.of(SampledMetric.LOG_BYTES, 1e6, SampledMetric.LOG_WAIT_MS, 380.0, SampledMetric.LOG_COMMANDS, 10.0));
-    private static final TenantSample FLOODS =
-            tenant("noisy", Map.of(SampledMetric.LOG_BYTES, 9e6, SampledMetric.LOG_WAIT_MS, 900.0, SampledMetric.LOG_COMMANDS, 10.0));
+    private static final TenantSample WAITS = tenant(
+            "acme",
+            Map.of(SampledMetric.LOG_BYTES, 1e6, SampledMetric.LOG_WAIT_MS, 380.0, SampledMetric.LOG_COMMANDS, 10.0));
+    private static final TenantSample FLOODS = tenant(
+            "noisy",
+            Map.of(SampledMetric.LOG_BYTES, 9e6, SampledMetric.LOG_WAIT_MS, 900.0, SampledMetric.LOG_COMMANDS, 10.0));
 
     @Test
     void theWorstComesFirst() {
@@ -69,8 +71,15 @@ class DiagnosisTest {
     @Test
     void nobodyIsBlamedWhileNobodyWritesMuch() {
         TenantSample small = tenant("noisy", Map.of(SampledMetric.LOG_BYTES, 9e3, SampledMetric.LOG_COMMANDS, 10.0));
-        TenantSample waits =
-                tenant("acme", Map.of(SampledMetric.LOG_BYTES, 1e3, SampledMetric.LOG_WAIT_MS, 380.0, SampledMetric.LOG_COMMANDS, 10.0));
+        TenantSample waits = tenant(
+                "acme",
+                Map.of(
+                        SampledMetric.LOG_BYTES,
+                        1e3,
+                        SampledMetric.LOG_WAIT_MS,
+                        380.0,
+                        SampledMetric.LOG_COMMANDS,
+                        10.0));
         Finding finding = find(List.of(UP), List.of(LED), List.of(waits, small), 3);
         assertThat(finding.kind()).isEqualTo(Kind.LOG_SLOW);
         assertThat(finding.cause()).isEmpty();

@@ -65,7 +65,8 @@ class FullQuotasTest {
         limit(limit, 2);
         assertThat(find(Map.of(SampledMetric.READY, 1.0))).isEmpty();
         limit(limit, 1);
-        assertThat(find(Map.of(SampledMetric.READY, 1.0)).orElseThrow().detail()).contains("uses 2 of 1");
+        assertThat(find(Map.of(SampledMetric.READY, 1.0)).orElseThrow().detail())
+                .contains("uses 2 of 1");
     }
 
     @Test
@@ -73,7 +74,8 @@ class FullQuotasTest {
         limit(LimitName.CONNECTIONS, 10);
         limit(LimitName.STORAGE_BYTES, 100);
 
-        Map<SampledMetric, Double> figures = Map.of(SampledMetric.CONNECTIONS, 10.0, SampledMetric.STORAGE_BYTES, 150.0);
+        Map<SampledMetric, Double> figures =
+                Map.of(SampledMetric.CONNECTIONS, 10.0, SampledMetric.STORAGE_BYTES, 150.0);
         assertThat(find(figures).orElseThrow().limit()).isEqualTo("storageBytes");
     }
 }

@@ -224,7 +224,8 @@ class UndeleteIT {
         admin("DELETE", QUEUE, "");
         shop.createQueue("g/q", "{\"maxMessages\":1,\"overflow\":\"drop-oldest\"}");
         shop.createQueue("g/amq.merging.mine", "{}");
-        assertThat(run("queue undelete g/q --merge --keep-messages")).contains("drops messages", "no capacity for 2 of 3");
+        assertThat(run("queue undelete g/q --merge --keep-messages"))
+                .contains("drops messages", "no capacity for 2 of 3");
         assertThat(admin("POST", QUEUE + "/undelete?merge=true", "").encode()).contains("each publish drops");
         assertThat(run("queue undelete g/q --merge --dry-run")).contains("! g/q: has no capacity for 2 of 2");
 

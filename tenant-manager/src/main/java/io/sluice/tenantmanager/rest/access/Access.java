@@ -153,7 +153,11 @@ public final class Access implements Handler<RoutingContext> {
             case TENANT_SUSPENDED -> Problem.forbidden(refused.message());
             default ->
                 new Problem(
-                        401, ErrorCode.UNAUTHENTICATED.name(), "A valid token or API key is needed", "", refused.message());
+                        401,
+                        ErrorCode.UNAUTHENTICATED.name(),
+                        "A valid token or API key is needed",
+                        "",
+                        refused.message());
         };
     }
 

@@ -40,7 +40,8 @@ public final class BodyCharge implements Handler<RoutingContext> {
         TenantView tenant = directory.tenant(key.tenantId());
         Runnable release = memory.take(key.tenantId(), tenant == null ? 1 : tenant.weight(), bytes);
         if (release == null) {
-            Problem.unavailable("the tenant's share of this node's memory is too full for the request body: send the request again later")
+            Problem.unavailable("the tenant's share of this node's memory is too full for the request body:"
+                            + " send the request again later")
                     .send(ctx);
         } else {
             ctx.addEndHandler(ended -> release.run());

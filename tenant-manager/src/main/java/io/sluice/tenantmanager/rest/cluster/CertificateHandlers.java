@@ -87,7 +87,8 @@ public final class CertificateHandlers {
         boolean repeats = state.revokedCertificates().contains(fingerprint);
         if (!repeats && !request.isTrue("force") && !(users.isEmpty() && unknown.isEmpty())) {
             request.refuse(NodeHandlers.conflict((users.isEmpty()
-                            ? "node " + String.join(", ", unknown) + " has not reported its public key, and may use this one"
+                            ? "node " + String.join(", ", unknown)
+                                    + " has not reported its public key, and may use this one"
                             : "node " + String.join(", ", users) + " uses this key")
                     + ". The other nodes would refuse it, and a revocation cannot be undone: give the node a new key"
                     + " and certificate first, or add --force (force=true)"));

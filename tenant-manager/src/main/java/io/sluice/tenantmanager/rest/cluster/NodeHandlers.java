@@ -52,8 +52,9 @@ public final class NodeHandlers {
         String node = request.path("node");
         String log = logWithoutMajority(state.cluster(), nodes(false), node);
         if (!log.isEmpty()) {
-            request.refuse(conflict(
-                    log + " would lose its majority, because too few of its other replicas respond. Start those nodes first"));
+            request.refuse(conflict(log
+                    + " would lose its majority,"
+                    + " because too few of its other replicas respond. Start those nodes first"));
             return;
         }
         changes.run(request, new NodeCommand.RemoveNode(node, plan(planner -> planner.removing(node))), done -> view());
@@ -85,7 +86,8 @@ public final class NodeHandlers {
     /** Returns the reason why these nodes cannot take the replicas of another shard now, or an empty string. */
     String obstacleToShard(ClusterMap map, List<String> holders) {
         if (holders.stream().filter(nodes(true)::contains).count() <= holders.size() / 2) {
-            return "the shard's replicas would be on " + holders + ", but no majority of them responds: start those nodes first";
+            return "the shard's replicas would be on " + holders
+                    + ", but no majority of them responds: start those nodes first";
         }
         return holders.stream()
                 .filter(node -> map.heldBy(node) >= cluster.maxShards(node))

@@ -93,7 +93,8 @@ public final class RebalanceHandlers {
             try {
                 begin(request, GroupLoad.measure(shards, cluster.nowMs()));
             } catch (UsageUnavailable silent) {
-                request.refuse(Problem.unavailable("a shard did not report its load: try again when all shards have leaders"));
+                request.refuse(
+                        Problem.unavailable("a shard did not report its load: try again when all shards have leaders"));
             }
         }
     }
@@ -121,8 +122,8 @@ public final class RebalanceHandlers {
         }
         cluster.nodes().stream()
                 .filter(node -> !replicas.room().containsKey(node.id()))
-                .forEach(node ->
-                        notes.add("Node " + node.id() + " gets no replicas, since it does not respond or is short of disk space."));
+                .forEach(node -> notes.add("Node " + node.id()
+                        + " gets no replicas, since it does not respond or is short of disk space."));
         JsonObject view = new JsonObject()
                 .put("dryRun", request.dryRun())
                 .put("replicas", differences(replicas.map(), outcome))

@@ -36,13 +36,16 @@ public record DeletedKeyHandlers(ControlState state, ChangeResponder changes) {
         long id = request.longParameter("id", 0);
         Key current = tenant.keys().get(name);
         return state.offboarding().keys().named(tenant.id(), name).stream()
-                .filter(kept ->
-                        id != 0 ? kept.id() == id : current == null || kept.key().createdMs() <= current.createdMs())
+                .filter(kept -> id != 0
+                        ? kept.id() == id
+                        : current == null || kept.key().createdMs() <= current.createdMs())
                 .reduce((earlier, later) -> later)
                 .orElseThrow(() -> Declined.notFound((id == 0 && current != null
                                 ? "API key " + name + " is valid, and no earlier key of that name"
                                 : "no deleted API key " + name + (id == 0 ? "" : " with id " + id))
-                        + " can be undeleted: `sluice deleted list` shows the soft-deleted items, and the audit log shows the erased ones"));
+                        + " can be undeleted:"
+                        + " `sluice deleted list` shows the soft-deleted items,"
+                        + " and the audit log shows the erased ones"));
     }
 
     public void erase(Request request, TenantRecord tenant, KeptKey kept) {

@@ -112,7 +112,8 @@ public final class KeyHandlers {
         request.body().getJsonArray("names").forEach(name -> RequestReader.unique(names, (String) name, "names"));
         JsonObject supplied = request.body().getJsonObject("secrets", new JsonObject());
         if (!names.containsAll(supplied.fieldNames())) {
-            throw Declined.invalid("secrets", "'secrets' has a device that is not in 'names': list each device in 'names'");
+            throw Declined.invalid(
+                    "secrets", "'secrets' has a device that is not in 'names': list each device in 'names'");
         }
         Map<String, String> hashes = new HashMap<>();
         Map<String, String> seeds = new HashMap<>();
@@ -178,7 +179,9 @@ public final class KeyHandlers {
 
         boolean old = request.path("secret").equals("old");
         changes.run(
-                request, new ControlCommand.EndSecret(request.path("tenant"), name, old, 0), done -> key(done, name));
+                request,
+                new ControlCommand.EndSecret(request.path("tenant"), name, old, /* id= */ 0),
+                done -> key(done, name));
     }
 
     private static JsonObject key(Done done, String name) {
@@ -218,7 +221,9 @@ public final class KeyHandlers {
         if (mustKeep || request.isTrue("keep")) {
             String needs = "needs format version " + FormatFeature.KEPT_KEYS.since();
             if (made) {
-                throw Declined.invalid("made", "'made' is for a stolen API key, so the revocation is final: leave out keep and keepMs");
+                throw Declined.invalid(
+                        "made",
+                        "'made' is for a stolen API key, so the revocation is final: leave out keep and keepMs");
             } else if (state.has(FormatFeature.KEPT_KEYS)) {
                 long keepMs = request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
                 return new KeptKeyCommand.RetireKey(request.path("tenant"), request.path("key"), keepMs);
@@ -226,7 +231,8 @@ public final class KeyHandlers {
                 throw Declined.invalid(
                         "keepMs", needs + ": leave it out to revoke for good, or " + FormatVersion.REMEDY);
             }
-            request.warn("the revocation of API key " + request.path("key") + " is final, since a grace period " + needs);
+            request.warn(
+                    "the revocation of API key " + request.path("key") + " is final, since a grace period " + needs);
         }
         List<Long> spared = sparedIds(request);
         return spared.isEmpty()
@@ -252,7 +258,7 @@ public final class KeyHandlers {
         if (spared.isEmpty()
                 || state.offboarding()
                         .keys()
-                        .endedBy(tenant, name, false, spared)
+                        .endedBy(tenant, name, /* made= */ false, spared)
                         .isEmpty()) {
             return List.of();
         }

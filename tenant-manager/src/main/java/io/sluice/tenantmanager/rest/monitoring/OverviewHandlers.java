@@ -129,7 +129,8 @@ public final class OverviewHandlers {
         boolean withStatistics = request.isTrue("figures");
         request.answer(
                 200,
-                () -> Pages.byName(request, "tenants", state.tenants(), withStatistics ? this::summary : Views::summary));
+                () -> Pages.byName(
+                        request, "tenants", state.tenants(), withStatistics ? this::summary : Views::summary));
     }
 
     private JsonObject summary(TenantRecord tenant) {

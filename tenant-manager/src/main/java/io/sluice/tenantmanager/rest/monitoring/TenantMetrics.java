@@ -176,7 +176,14 @@ public record TenantMetrics(ControlState state, Samples samples, QueueList queue
         String queue = row.getString("queue");
         String form = row.getString("form");
         text.add(
-                "queue_up", hasStatistics(row) ? 1 : 0, "queue", queue, "form", form, "alias", row.getString("alias", ""));
+                "queue_up",
+                hasStatistics(row) ? 1 : 0,
+                "queue",
+                queue,
+                "form",
+                form,
+                "alias",
+                row.getString("alias", ""));
         if (!hasStatistics(row)) {
             return;
         }

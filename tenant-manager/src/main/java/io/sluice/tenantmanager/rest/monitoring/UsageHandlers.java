@@ -58,7 +58,8 @@ public final class UsageHandlers {
         String caller = operator ? "" : request.path("tenant");
         if (open.merge(caller, 1, Integer::sum) > MAX_OPEN) {
             release(caller);
-            request.refuse(Problem.unavailable(MAX_OPEN + " usage reports are in progress: send the request again when they have ended"));
+            request.refuse(Problem.unavailable(
+                    MAX_OPEN + " usage reports are in progress: send the request again when they have ended"));
             return;
         }
         records.report(query, operator)
@@ -94,7 +95,8 @@ public final class UsageHandlers {
             throw Declined.invalid(
                     "step",
                     "gives " + UsageReport.PAGE_RECORDS
-                            + " records or more: request a shorter period, or page with paged=true as `sluice usage` does");
+                            + " records or more: request a shorter period,"
+                            + " or page with paged=true as `sluice usage` does");
         }
         if (report.nextHour() != 0) {
             request.ctx().response().putHeader("Sluice-Next-From", UsageViews.time(report.nextHour()));

@@ -33,7 +33,7 @@ public record ClientStateHandlers(ControlState state, ChangeResponder changes, D
     public void listSessionStates(Request request) {
         list(
                 request,
-                true,
+                /* ofSessionStates= */ true,
                 request.parameter("clientId", ""),
                 request.longParameter("after", 0),
                 found -> page(
@@ -41,15 +41,17 @@ public record ClientStateHandlers(ControlState state, ChangeResponder changes, D
                         "presences",
                         "id",
                         found.total(),
-                        found.presences().stream().map(ClientStateHandlers::view).toList()));
+                        found.presences().stream()
+                                .map(ClientStateHandlers::view)
+                                .toList()));
     }
 
     public void listQueues(Request request) {
         list(
                 request,
-                false,
+                /* ofSessionStates= */ false,
                 request.parameter("after", ""),
-                0,
+                /* afterId= */ 0,
                 found -> page(
                         request,
                         "queues",

@@ -52,7 +52,15 @@ final class DeferredRead implements PageSource {
         List<InspectedMessage> messages = new ArrayList<>();
         for (DeferredPage.Item item : page.items()) {
             ByteBuffer content = showsContent ? item.content() : NO_CONTENT;
-            messages.add(new InspectedMessage(heads.size(), 0, 0, item.storedMs(), 0, item.bytes(), null, content));
+            messages.add(new InspectedMessage(
+                    heads.size(),
+                    /* deliveries= */ 0,
+                    /* failures= */ 0,
+                    item.storedMs(),
+                    /* expiryMs= */ 0,
+                    item.bytes(),
+                    null,
+                    content));
             heads.add(head(item));
         }
         next = page.next();

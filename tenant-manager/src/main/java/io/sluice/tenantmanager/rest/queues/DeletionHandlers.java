@@ -102,7 +102,9 @@ public final class DeletionHandlers {
             if (request.parameter("keepMs") != null && !(command instanceof KeepingCommand)) {
                 request.refuse(Problem.of(Refused.conflict(
                         "keepMs",
-                        "the deletion cannot have a grace period: a dry run without keepMs shows why, and --purge deletes it for good")));
+                        "the deletion cannot have a grace period:"
+                                + " a dry run without keepMs shows why,"
+                                + " and --purge deletes it for good")));
                 return;
             }
             changes.run(request, command, done -> {
@@ -172,7 +174,7 @@ public final class DeletionHandlers {
         return found.stream()
                 .flatMap(survey -> survey.queues().stream())
                 .map(row -> new KeptContents(row.messages(), row.bytes(), row.heapBytes()))
-                .reduce(new KeptContents(0, 0, groupBytes), KeptContents::plus);
+                .reduce(new KeptContents(/* messages= */ 0, /* bytes= */ 0, groupBytes), KeptContents::plus);
     }
 
     private NavigableMap<Long, DeletedItem> itemsOf(TenantRecord tenant) {
@@ -305,8 +307,8 @@ public final class DeletionHandlers {
         }
         DeletedItem item = itemsOf(tenant).get(number);
         if (item == null) {
-            request.refuse(
-                    Problem.notFound("no soft-deleted item has the id " + id + ": `sluice deleted list` shows the ids"));
+            request.refuse(Problem.notFound(
+                    "no soft-deleted item has the id " + id + ": `sluice deleted list` shows the ids"));
             return;
         }
         changes.run(

@@ -85,7 +85,8 @@ final class MergeRequest {
     void run(Supplier<DeletedItem> finder, Consumer<Request> plainly) {
         if (request.parameter("as") != null || request.isTrue("holdExpiry")) {
             throw Declined.invalid(
-                    "merge", "a merge keeps the queue's name, and its messages start anew: leave out as and holdExpiry");
+                    "merge",
+                    "a merge keeps the queue's name, and its messages start anew: leave out as and holdExpiry");
         } else if (!state.has(FormatFeature.QUEUE_MERGES)) {
             throw Declined.invalid(
                     "merge",
@@ -111,7 +112,12 @@ final class MergeRequest {
             TenantRecord tenant, @Nullable QueueRecord begun, Supplier<DeletedItem> finder, Consumer<Request> plainly) {
         GroupRecord group = tenant.groups().get(groupName);
         if (begun == null && id != 0 && begunIds(tenant).contains(id)) {
-            request.answer(200, answer.put("merge", view(new QueueMerges.Progress(0, 0, true))));
+            request.answer(
+                    200,
+                    answer.put(
+                            "merge",
+                            view(new QueueMerges.Progress(
+                                    /* remaining= */ 0, /* delayed= */ 0, /* finished= */ true))));
             return;
         }
         DeletedItem item = begun == null ? finder.get() : null;
@@ -131,7 +137,7 @@ final class MergeRequest {
 
     /** Returns the ids of this name's deletions whose merges have begun, as far as the audit log goes back. */
     private List<Long> begunIds(TenantRecord tenant) {
-        var undelete = new KeepingCommand.UndeleteItem(tenant.name(), 0, groupName, source);
+        var undelete = new KeepingCommand.UndeleteItem(tenant.name(), /* id= */ 0, groupName, source);
         String target = undelete.target();
         return state.audit().values().stream()
                 .filter(each -> each.target().equals(target) && each.action().equals(undelete.action()))
@@ -235,7 +241,8 @@ final class MergeRequest {
                         .onFailure(failure -> unfinished())
                         .onSuccess(progress -> request.answer(
                                 200,
-                                ChangeResponder.withConsequences(answer, made).put("merge", withWaiting(tenant, view(progress))))));
+                                ChangeResponder.withConsequences(answer, made)
+                                        .put("merge", withWaiting(tenant, view(progress))))));
     }
 
     private JsonObject view(QueueMerges.Progress progress) {

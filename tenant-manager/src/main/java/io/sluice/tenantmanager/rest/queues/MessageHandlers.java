@@ -102,8 +102,8 @@ public final class MessageHandlers {
                 MessageSearch.of(request) != null);
         QueueRecord defined = group.queues().get(request.path("queue"));
         if (query.isSearch && request.caller().isOperator()) {
-            request.refuse(
-                    Problem.forbidden("operators cannot search message keys, headers or bodies: use an API key that may consume"));
+            request.refuse(Problem.forbidden(
+                    "operators cannot search message keys, headers or bodies: use an API key that may consume"));
         } else if (defined != null) {
             peek(request, new QueuePath(tenant, group, defined, request.path("group")), query);
         } else {

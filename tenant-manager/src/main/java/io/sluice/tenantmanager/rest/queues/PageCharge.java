@@ -41,7 +41,7 @@ final class PageCharge {
 
     /** Returns the charge for the peek that has the {@link PageLoan}. It charges no tenant, and is never refused. */
     static PageCharge onLoan() {
-        return new PageCharge((tenantId, weight, bytes) -> () -> {}, 0, 1);
+        return new PageCharge((tenantId, weight, bytes) -> () -> {}, /* tenantId= */ 0, /* weight= */ 1);
     }
 
     /** Reserves the memory for reading a page. Returns false if it is not available. */

@@ -49,7 +49,11 @@ public final class RedriveHandlers {
     }
 
     public void stop(Request request) {
-        answer(request, from -> redrives.stop(from), false, none -> new JsonObject().put("stopped", true));
+        answer(
+                request,
+                from -> redrives.stop(from),
+                /* awaitsArrival= */ false,
+                none -> new JsonObject().put("stopped", true));
     }
 
     public void discard(Request request) {
@@ -57,7 +61,7 @@ public final class RedriveHandlers {
         answer(
                 request,
                 from -> redrives.discard(from, positions),
-                false,
+                /* awaitsArrival= */ false,
                 count -> new JsonObject().put("discarded", count));
     }
 

@@ -39,7 +39,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                 request.path("group"),
                 request.path("queue"),
                 request.path("subscription"),
-                true);
+                /* delete= */ true);
         ControlState state = control.state();
         TenantRecord tenant = state.tenant(drop.tenant());
         List<QueuePart> parts = tenant == null ? List.of() : tenant.parts(drop.group(), drop.queue());
@@ -152,7 +152,8 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
     private void cannotKeep(Request request, ControlCommand.DropSubscription drop, String reason) {
         if (request.parameter("keepMs") != null) {
             request.refuse(Problem.of(Refused.conflict(
-                    "keepMs", "the deletion cannot have a grace period, since " + reason + ": --purge deletes it for good")));
+                    "keepMs",
+                    "the deletion cannot have a grace period, since " + reason + ": --purge deletes it for good")));
         } else {
             request.warn("it cannot be undeleted, since " + reason);
             forGood(request, drop);
@@ -198,7 +199,9 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                         .thenComparingLong(DeletedItem::id))
                 .orElseThrow(() -> Declined.notFound("no deleted subscription '" + name + "' of queue " + group + "/"
                         + queue + (id == 0 ? "" : " with id " + id)
-                        + " can be undeleted: `sluice deleted list` shows the soft-deleted items, and the audit log shows the erased ones"));
+                        + " can be undeleted:"
+                        + " `sluice deleted list` shows the soft-deleted items,"
+                        + " and the audit log shows the erased ones"));
         String as = request.parameter("as", name);
         changes.run(
                 request,

@@ -114,8 +114,8 @@ public final class SubscriptionHandlers {
         if (at.queue().form() != GroupForm.STREAM) {
             throw Declined.invalid(
                     "to",
-                    "queue " + at.address() + " has the queue type '" + at.queue().form()
-                            + "': only a subscription of a stream can seek");
+                    "queue " + at.address() + " has the queue type '"
+                            + at.queue().form() + "': only a subscription of a stream can seek");
         }
         try {
             StartPosition to = StartPosition.parse(request.body().getString("to"));
@@ -138,8 +138,8 @@ public final class SubscriptionHandlers {
         changes.run(
                 request,
                 changes.inShards()
-                        .dropSubscription(
-                                new ControlCommand.DropSubscription(request.path("tenant"), group, queue, name, false)),
+                        .dropSubscription(new ControlCommand.DropSubscription(
+                                request.path("tenant"), group, queue, name, /* delete= */ false)),
                 new JsonObject()
                         .put("queue", group + "/" + queue)
                         .put("subscription", name)

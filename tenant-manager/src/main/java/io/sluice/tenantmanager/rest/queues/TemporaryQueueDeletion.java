@@ -57,7 +57,9 @@ public record TemporaryQueueDeletion(
             request.handle(forGood);
         } else {
             request.refuse(Problem.of(ControlResult.Refused.conflict(
-                    "keepMs", "this temporary queue cannot have a grace period: without keepMs or --keep, it is deleted for good")));
+                    "keepMs",
+                    "this temporary queue cannot have a grace period:"
+                            + " without keepMs or --keep, it is deleted for good")));
         }
     }
 
@@ -113,8 +115,10 @@ public record TemporaryQueueDeletion(
                         ? Future.succeededFuture(Optional.of(refused.message()))
                         : control.eraser()
                                 .hasCapacityFor(tenant, contents)
-                                .map(room ->
-                                        room ? Optional.empty() : Optional.of("the nodes lack the disk space or the memory for a grace period")));
+                                .map(room -> room
+                                        ? Optional.empty()
+                                        : Optional.of(
+                                                "the nodes lack the disk space or the memory for a grace period")));
     }
 
     /**

@@ -62,7 +62,8 @@ record ManagedQueues(DataShards shards, Admission admission) {
         if (!call.state().has(FormatFeature.LOCAL_QUEUES)) {
             return Future.succeededFuture(List.of());
         }
-        LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, max);
+        LocalsPage.Query query =
+                new LocalsPage.Query(group.id(), /* ofPresences= */ false, after, /* afterId= */ 0, max);
         return call.await(group, shards.ask(group.shard(), ShardQuestion.LOCALS, query))
                 .map(LocalsPage::queues);
     }
@@ -99,12 +100,14 @@ record ManagedQueues(DataShards shards, Admission admission) {
         }
     }
 
-    private Future<Void> addTemporaryQueues(ManagementCall call, GroupRecord group, String after, List<RabbitQueue> all) {
+    private Future<Void> addTemporaryQueues(
+            ManagementCall call, GroupRecord group, String after, List<RabbitQueue> all) {
         return temporaryQueues(call, group, after, QUEUES_PER_QUERY).compose(rows -> {
             rows.forEach(row -> all.add(RabbitQueue.of(group, row)));
             return rows.size() < QUEUES_PER_QUERY
                     ? Future.succeededFuture()
-                    : addTemporaryQueues(call, group, rows.get(QUEUES_PER_QUERY - 1).name(), all);
+                    : addTemporaryQueues(
+                            call, group, rows.get(QUEUES_PER_QUERY - 1).name(), all);
         });
     }
 

@@ -22,15 +22,15 @@ record QueueChoice(int page, int pageSize, Predicate<String> filter, int stepsPe
     /** Reads the request's parameters. As in RabbitMQ, the name filter applies only if a page is requested. */
     static QueueChoice of(Request request) {
         if (request.parameter("page") == null) {
-            return new QueueChoice(0, 0, name -> true, 0);
+            return new QueueChoice(/* page= */ 0, /* pageSize= */ 0, name -> true, /* stepsPerChar= */ 0);
         }
-        int page = number(request, "page", 1, Integer.MAX_VALUE);
+        int page = number(request, "page", /* usual= */ 1, Integer.MAX_VALUE);
         int pageSize = number(request, "page_size", USUAL_PAGE_SIZE, MAX_PAGE_SIZE);
         String text = request.parameter("name", "");
         if (!request.isTrue("use_regex")) {
             String part = text.toLowerCase(Locale.ROOT);
             return new QueueChoice(
-                    page, pageSize, name -> name.toLowerCase(Locale.ROOT).contains(part), 1);
+                    page, pageSize, name -> name.toLowerCase(Locale.ROOT).contains(part), /* stepsPerChar= */ 1);
         }
         try {
             NamePattern pattern = NamePattern.compile(text.startsWith("(?i)") ? text : "(?i)" + text);

@@ -98,7 +98,7 @@ public final class ChangeResponder {
 
     /** Responds to a request that repeats the current state, and so needs no command. */
     public void unchanged(Request request, int status, JsonObject view) {
-        Done nothing = new Done(false, null, List.of(), List.of(), 0);
+        Done nothing = new Done(/* created= */ false, null, List.of(), List.of(), /* index= */ 0);
         if (request.dryRun()) {
             request.answer(200, preview(nothing, List.of()));
         } else {
@@ -115,7 +115,8 @@ public final class ChangeResponder {
         then(request, ChangeOrder.of(command), ChangeRequests.CONFIRM_WAIT_MS, outcome -> {
             Done done = (Done) outcome.result();
             if (outcome.confirmed()) {
-                request.answer(200, withConsequences(view.apply(done), outcome).put("changes", Views.changes(done.changes())));
+                request.answer(
+                        200, withConsequences(view.apply(done), outcome).put("changes", Views.changes(done.changes())));
             } else {
                 request.refuse(Problem.unavailable("the change is logged, but a shard has not confirmed it yet:"
                         + " send the request again until the response is 200 or 404"));
@@ -138,8 +139,8 @@ public final class ChangeResponder {
     }
 
     private void then(Request request, ChangeOrder order, long waitMs, Consumer<Outcome> made) {
-        PerformOptions options =
-                new PerformOptions(request.dryRun(), request.isTrue("keepMessages"), true, waitMs, safety(request));
+        PerformOptions options = new PerformOptions(
+                request.dryRun(), request.isTrue("keepMessages"), /* reportsLosses= */ true, waitMs, safety(request));
         perform(request, order, options)
                 .map(outcome -> {
                     if (outcome.result() instanceof Refused refused) {

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeoutException;
  */
 public record Problem(int status, String code, String title, String field, String detail) {
     /** The error for a percent escape that Vert.x cannot decode, in the path or in the query. */
-    public static final Problem BROKEN_ESCAPE =
-            invalid("", "the path or the query has a % that is not followed by two hexadecimal digits: write a literal % as %25");
+    public static final Problem BROKEN_ESCAPE = invalid(
+            "",
+            "the path or the query has a % that is not followed by two hexadecimal digits: write a literal % as %25");
 
     public static final Problem NOT_JSON = new Problem(
             415,
@@ -49,7 +50,12 @@ public record Problem(int status, String code, String title, String field, Strin
             case FORBIDDEN -> forbidden(refused.message());
             case NOT_FOUND -> notFound(refused.message());
             case CONFLICT ->
-                new Problem(409, "CONFLICT", "The request conflicts with the current state", refused.field(), refused.message());
+                new Problem(
+                        409,
+                        "CONFLICT",
+                        "The request conflicts with the current state",
+                        refused.field(),
+                        refused.message());
             case QUOTA_EXCEEDED ->
                 new Problem(409, "QUOTA_EXCEEDED", "A quota is used up", refused.field(), refused.message());
             case UNAVAILABLE -> unavailable(refused.message());
@@ -70,7 +76,8 @@ public record Problem(int status, String code, String title, String field, Strin
             return unavailable("it is not known whether the change was made (" + failure.getMessage()
                     + "); sending the same request again is safe");
         }
-        return new Problem(500, "INTERNAL", "Internal error", "", "the request failed unexpectedly: see the node's log");
+        return new Problem(
+                500, "INTERNAL", "Internal error", "", "the request failed unexpectedly: see the node's log");
     }
 
     public void send(RoutingContext ctx) {

@@ -50,7 +50,10 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
         QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.FORM, form).with(QueueOption.ALIAS, row.alias());
         long id = LocalQueueIds.of(group.id(), row.name());
         return new QueuePath(
-                tenant, group, new QueueRecord(id, row.name(), options, Collections.emptySortedMap(), 0, true));
+                tenant,
+                group,
+                new QueueRecord(
+                        id, row.name(), options, Collections.emptySortedMap(), /* revision= */ 0, /* ready= */ true));
     }
 
     /** Returns {@code GROUP/QUEUE}, the address that clients use. */

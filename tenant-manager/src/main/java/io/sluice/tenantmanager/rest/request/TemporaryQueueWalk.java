@@ -90,8 +90,8 @@ public final class TemporaryQueueWalk {
                 .filter(wanted)
                 .forEach(found::add);
         if (rows.size() == QUEUES_PER_QUERY) {
-            waiting.addFirst(
-                    new Start(start.tenant, start.group, rows.get(QUEUES_PER_QUERY - 1).name()));
+            waiting.addFirst(new Start(
+                    start.tenant, start.group, rows.get(QUEUES_PER_QUERY - 1).name()));
         }
     }
 

@@ -127,7 +127,8 @@ public final class OffboardingHandlers {
                 ? new RetireTenant(tenant.name(), keepMs, wanted.contents(), terms, purged ? forecast.reason() : null)
                 : new RetireTenant(tenant.name(), keepMs, wanted.contents());
         String warning = purged
-                ? "the tenant has no messages and the nodes lack capacity, so it is purged at once and cannot be undeleted"
+                ? "the tenant has no messages and the nodes lack capacity,"
+                        + " so it is purged at once and cannot be undeleted"
                 : "the nodes lack capacity, and now purge " + forecast.purges();
         if (request.dryRun() && !forecast.purges().isEmpty()) {
             request.warn("the nodes lack capacity, and would purge " + forecast.purges());
@@ -139,10 +140,12 @@ public final class OffboardingHandlers {
     }
 
     private static String lackOfCapacity(TenantRecord tenant, Forecast forecast) {
-        return "the nodes lack the capacity to keep tenant '" + tenant.name() + "' for its grace period (" + forecast.reason()
+        return "the nodes lack the capacity to keep tenant '" + tenant.name() + "' for its grace period ("
+                + forecast.reason()
                 + "), and never cut short a grace period that was chosen with --keep: free capacity with `sluice tenant"
                 + " purge` for a tenant that `sluice tenant deleted` lists, or with more disk space or SLUICE_HEAP; or"
-                + " export the tenant and delete it with --purge. The statistics can be some seconds old, so retry before"
+                + " export the tenant and delete it with --purge. The statistics can be some seconds old,"
+                + " so retry before"
                 + " you purge";
     }
 

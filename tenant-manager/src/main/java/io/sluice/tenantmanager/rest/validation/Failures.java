@@ -48,7 +48,8 @@ public final class Failures implements Handler<RoutingContext> {
                     "TOO_LARGE",
                     "The request is too large",
                     "",
-                    "a request body may have at most " + maxBodyBytes + " bytes (admin.maxBodyBytes): send less at once");
+                    "a request body may have at most " + maxBodyBytes
+                            + " bytes (admin.maxBodyBytes): send less at once");
         }
         if (failure instanceof ValidatorException violation) {
             return problemOf(violation, ctx);

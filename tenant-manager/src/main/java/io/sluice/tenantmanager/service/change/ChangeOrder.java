@@ -94,11 +94,11 @@ public sealed interface ChangeOrder {
      * @param count the number of affected messages, if the response reports it
      */
     record DirectResult(@Nullable Refused refused, boolean recorded, long count) {
-        static final DirectResult CHANGED = new DirectResult(null, true, 0);
-        static final DirectResult UNRECORDED = new DirectResult(null, false, 0);
+        static final DirectResult CHANGED = new DirectResult(null, /* recorded= */ true, /* count= */ 0);
+        static final DirectResult UNRECORDED = new DirectResult(null, /* recorded= */ false, /* count= */ 0);
 
         static DirectResult of(Refused refused) {
-            return new DirectResult(refused, false, 0);
+            return new DirectResult(refused, /* recorded= */ false, /* count= */ 0);
         }
 
         static DirectResult messages(long count) {

@@ -127,7 +127,7 @@ public final class ChangeRequests {
         }
 
         private static Outcome unmade(ControlResult result, List<Consequence> consequences) {
-            return new Outcome(result, consequences, false, List.of(), 0);
+            return new Outcome(result, consequences, /* inForce= */ false, List.of(), /* count= */ 0);
         }
     }
 
@@ -240,8 +240,12 @@ public final class ChangeRequests {
                 if (refused != null) {
                     return Future.succeededFuture(Outcome.unmade(refused, List.of()));
                 }
-                Outcome outcome =
-                        new Outcome(Consequences.NO_DEFINITION, forecast.consequences(), true, List.of(), made.count());
+                Outcome outcome = new Outcome(
+                        Consequences.NO_DEFINITION,
+                        forecast.consequences(),
+                        /* inForce= */ true,
+                        List.of(),
+                        made.count());
                 return made.recorded()
                         ? audit.write(order.note(), requester).map(outcome)
                         : Future.succeededFuture(outcome);
@@ -295,7 +299,9 @@ public final class ChangeRequests {
                     ? step(
                             command,
                             () -> consequences.of(
-                                    command, requester, options.safety().assumed().unshared()))
+                                    command,
+                                    requester,
+                                    options.safety().assumed().unshared()))
                     : Future.succeededFuture(NOT_ASKED);
         }
 
@@ -331,7 +337,9 @@ public final class ChangeRequests {
                     return Future.succeededFuture(Outcome.unmade(result, predicted));
                 }
                 return atShards != null
-                        ? atShards.apply(done, requester).map(last -> new Outcome(last, predicted, true, List.of(), 0))
+                        ? atShards.apply(done, requester)
+                                .map(last ->
+                                        new Outcome(last, predicted, /* inForce= */ true, List.of(), /* count= */ 0))
                         : inForce(done, predicted, options.waitMs());
             });
         }
@@ -345,8 +353,8 @@ public final class ChangeRequests {
     private Future<Outcome> inForce(Done done, List<Consequence> predicted, long waitMs) {
         Future<Boolean> settled =
                 done.tasks().isEmpty() ? Future.succeededFuture(true) : control.awaitTasks(done.tasks(), waitMs);
-        return settled.compose(inForce ->
-                control.awaitOtherNodes().map(notReached -> new Outcome(done, predicted, inForce, notReached, 0)));
+        return settled.compose(inForce -> control.awaitOtherNodes()
+                .map(notReached -> new Outcome(done, predicted, inForce, notReached, /* count= */ 0)));
     }
 
     /** Returns whether the command has started a placement. That moves many groups, so no request waits for its end. */

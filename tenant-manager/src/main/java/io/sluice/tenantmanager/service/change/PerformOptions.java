@@ -12,11 +12,25 @@ package io.sluice.tenantmanager.service.change;
 public record PerformOptions(
         boolean dryRun, boolean keepMessages, boolean reportsLosses, long waitMs, SafetyOptions safety) {
     /** The options for a change whose response cannot list what it drops, as in the protocols of other brokers. */
-    public static final PerformOptions UNREPORTED =
-            new PerformOptions(false, false, false, ChangeRequests.CONFIRM_WAIT_MS, SafetyOptions.NONE);
+    public static final PerformOptions UNREPORTED = new PerformOptions(
+            /* dryRun= */ false,
+            /* keepMessages= */ false,
+            /* reportsLosses= */ false,
+            ChangeRequests.CONFIRM_WAIT_MS,
+            SafetyOptions.NONE);
 
     /** The options for one step of a longer change, which waits for no confirmation. */
-    public static final PerformOptions STEP = new PerformOptions(false, false, false, 0, SafetyOptions.NONE);
+    public static final PerformOptions STEP = new PerformOptions(
+            /* dryRun= */ false,
+            /* keepMessages= */ false,
+            /* reportsLosses= */ false,
+            /* waitMs= */ 0,
+            SafetyOptions.NONE);
 
-    public static final PerformOptions DRY_RUN = new PerformOptions(true, false, true, 0, SafetyOptions.NONE);
+    public static final PerformOptions DRY_RUN = new PerformOptions(
+            /* dryRun= */ true,
+            /* keepMessages= */ false,
+            /* reportsLosses= */ true,
+            /* waitMs= */ 0,
+            SafetyOptions.NONE);
 }

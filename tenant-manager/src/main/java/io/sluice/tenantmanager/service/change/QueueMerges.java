@@ -83,7 +83,8 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
      */
     public ChangeOrder redrive(Redrives.Source source, String successor, boolean counts) {
         ChangeOrder.Direct order = new Redrives(shards).merge(source, successor);
-        var questions = new MergeConsequences(new Surveys(state, shards), source.parts(), successor, false);
+        var questions =
+                new MergeConsequences(new Surveys(state, shards), source.parts(), successor, /* begins= */ false);
         return counts ? order.forecasting(requester -> Consequences.runQueries(questions.all(), requester)) : order;
     }
 
@@ -94,12 +95,18 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
      */
     public Future<Progress> finish(TenantRecord tenant, String group, String source, Requester requester) {
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));
-        var onlyIfEmpty = new PerformOptions(false, true, true, ChangeRequests.CONFIRM_WAIT_MS, SafetyOptions.NONE);
+        var onlyIfEmpty = new PerformOptions(
+                /* dryRun= */ false,
+                /* keepMessages= */ true,
+                /* reportsLosses= */ true,
+                ChangeRequests.CONFIRM_WAIT_MS,
+                SafetyOptions.NONE);
         return await(tenant.parts(group, source), MAX_POLLS)
                 .compose(progress -> progress.remaining > 0
                         ? Future.succeededFuture(progress)
                         : changes.perform(delete, requester.preauthorized(), onlyIfEmpty)
-                                .map(outcome -> new Progress(0, 0, outcome.result() instanceof Done)));
+                                .map(outcome -> new Progress(
+                                        /* remaining= */ 0, /* delayed= */ 0, outcome.result() instanceof Done)));
     }
 
     private Future<Progress> await(List<QueuePart> parts, int pollsLeft) {

@@ -57,7 +57,8 @@ record RedriveShares(Redrives.Order order, List<QueuePart> parts, List<Long> wai
             int perSecond = parts.size() == 1 || order.perSecond() == 0 ? order.perSecond() : 1 + (int) beyondOne[i];
             commands.add(
                     max == 0 || lacksTarget(part)
-                            ? new RedriveCommand(part.queue().id(), 0, 0, 1)
+                            ? new RedriveCommand(
+                                    part.queue().id(), /* toQueueId= */ 0, /* max= */ 0, /* perSecond= */ 1)
                             : new RedriveCommand(
                                     part.queue().id(), order.targetIn(part.group()), max, perSecond, order.where()));
         }

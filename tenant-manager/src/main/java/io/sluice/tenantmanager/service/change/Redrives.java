@@ -104,7 +104,10 @@ public record Redrives(DataShards shards) {
                         : pick(
                                 from,
                                 new PickMessagesCommand(
-                                        from.queue().id(), false, order.targetIn(from.group()), order.positions())));
+                                        from.queue().id(),
+                                        /* discard= */ false,
+                                        order.targetIn(from.group()),
+                                        order.positions())));
     }
 
     /**
@@ -115,7 +118,7 @@ public record Redrives(DataShards shards) {
         Function<QueuePart, RedriveCommand> command = part -> {
             QueueRecord defined = part.group().queues().get(successor);
             long toId = defined == null ? LocalQueueIds.of(part.group().id(), successor) : defined.id();
-            return new RedriveCommand(part.queue().id(), toId, Long.MAX_VALUE, 0);
+            return new RedriveCommand(part.queue().id(), toId, Long.MAX_VALUE, /* perSecond= */ 0);
         };
         return order(
                 from,
@@ -201,8 +204,8 @@ public record Redrives(DataShards shards) {
         return new PartitionStats(shards).all(from.parts()).compose(reports -> {
             RedriveStatus last = PartitionSums.of(reports).details().redrive();
             if (last != null && last.running()) {
-                String busy = from.address() + " has a redrive in progress, with " + last.moved() + " of " + last.wanted()
-                        + " messages moved so far: stop that redrive first";
+                String busy = from.address() + " has a redrive in progress, with " + last.moved() + " of "
+                        + last.wanted() + " messages moved so far: stop that redrive first";
                 return Future.succeededFuture(DirectResult.of(Refused.conflict("", busy)));
             }
             RedriveShares shares = new RedriveShares(
@@ -268,7 +271,11 @@ public record Redrives(DataShards shards) {
                         .otherwise(true)
                         .compose(ran -> redrive(
                                         from,
-                                        part -> new RedriveCommand(part.queue().id(), 0, 0, 0))
+                                        part -> new RedriveCommand(
+                                                part.queue().id(),
+                                                /* toQueueId= */ 0,
+                                                /* max= */ 0,
+                                                /* perSecond= */ 0))
                                 .map(ran ? DirectResult.CHANGED : DirectResult.UNRECORDED)));
     }
 
@@ -279,7 +286,10 @@ public record Redrives(DataShards shards) {
                 from.note("discard", positions.size() + " messages"),
                 ShardChanges.managing(from.parts()),
                 unlessWorkQueue(from, "purge it, or one of its subscriptions"),
-                () -> pick(from, new PickMessagesCommand(from.queue().id(), true, 0, positions)));
+                () -> pick(
+                        from,
+                        new PickMessagesCommand(
+                                from.queue().id(), /* discard= */ true, /* toQueueId= */ 0, positions)));
     }
 
     private static ChangeOrder.Direct order(

@@ -86,7 +86,8 @@ public final class RoutingChanges {
                                     ChangeRoutingCommand.of(change, onlyRepeats).forGroup(tenant.id(), group.id())));
                     String denial = deniedAnew(requester, group.name(), change);
                     return sender.sendUnless(denial)
-                            .compose(answer -> syncPartitionPolicies(group, change).map(answer))
+                            .compose(answer ->
+                                    syncPartitionPolicies(group, change).map(answer))
                             .map(answer -> denial != null && answer.refusal() == ErrorCode.FORBIDDEN
                                     ? DirectResult.of(new Refused(Reason.FORBIDDEN, "", denial))
                                     : made(answer))

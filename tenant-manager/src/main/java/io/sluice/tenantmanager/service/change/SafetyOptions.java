@@ -26,7 +26,8 @@ public record SafetyOptions(
         boolean checksSettings,
         Set<String> allowedItems,
         Assumption assumed) {
-    public static final SafetyOptions NONE = new SafetyOptions(false, false, false, Set.of(), Assumption.NONE);
+    public static final SafetyOptions NONE = new SafetyOptions(
+            /* reportsUses= */ false, /* refusesHarm= */ false, /* checksSettings= */ false, Set.of(), Assumption.NONE);
 
     /**
      * Returns the forecast for this request. Unless the request checks settings, a harmful setting becomes a warning,

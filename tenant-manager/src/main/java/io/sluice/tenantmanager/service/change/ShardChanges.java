@@ -409,17 +409,18 @@ public final class ShardChanges {
                         "delete",
                         DeclareCommand.deletion(name).forGroup(tenant.id(), group.id()),
                         requester -> consequences.ofDeletingTemporary(group, name, requester))
-                .removing(uses.ofTemporary(tenant, group, name, true));
+                .removing(uses.ofTemporary(tenant, group, name, /* deletes= */ true));
     }
 
     public ChangeOrder purgeTemporary(TenantRecord tenant, GroupRecord group, String name) {
         return inGroup(
                         new Local(tenant, group, "local queue", "temporary queue", name, name),
                         "purge",
-                        new PurgeQueueCommand(0, LocalQueueIds.of(group.id(), name), false)
+                        new PurgeQueueCommand(
+                                        /* controlIndex= */ 0, LocalQueueIds.of(group.id(), name), /* anew= */ false)
                                 .forGroup(tenant.id(), group.id()),
                         requester -> consequences.ofPurgingTemporary(group, name, requester))
-                .removing(uses.ofTemporary(tenant, group, name, false));
+                .removing(uses.ofTemporary(tenant, group, name, /* deletes= */ false));
     }
 
     /**
@@ -429,7 +430,8 @@ public final class ShardChanges {
      * @param noun its kind, as errors name it
      * @param managed the queue name for which an API key needs the permission to manage
      */
-    private record Local(TenantRecord tenant, GroupRecord group, String kind, String noun, String name, String managed) {}
+    private record Local(
+            TenantRecord tenant, GroupRecord group, String kind, String noun, String name, String managed) {}
 
     private Direct inGroup(
             Local local, String verb, ShardCommand command, Function<Requester, Future<Forecast>> forecast) {
@@ -458,7 +460,11 @@ public final class ShardChanges {
                 null,
                 requester -> consequences.ofSoftDeletingTemporary(tenant, retire),
                 requester -> Future.succeededFuture(DirectResult.UNRECORDED),
-                uses.ofTemporary(tenant, Objects.requireNonNull(tenant.group(retire.group())), retire.queue(), true));
+                uses.ofTemporary(
+                        tenant,
+                        Objects.requireNonNull(tenant.group(retire.group())),
+                        retire.queue(),
+                        /* deletes= */ true));
     }
 
     static Function<Principal, @Nullable String> managing(List<QueuePart> parts) {
@@ -467,7 +473,8 @@ public final class ShardChanges {
                 key, first.group().name(), first.queue().name());
     }
 
-    static Function<Requester, Future<DirectResult>> refusingIfUnavailable(GroupRecord group, Supplier<Future<DirectResult>> act) {
+    static Function<Requester, Future<DirectResult>> refusingIfUnavailable(
+            GroupRecord group, Supplier<Future<DirectResult>> act) {
         return requester -> act.get().otherwise(failure -> DirectResult.of(requester.shardUnavailable(group, failure)));
     }
 }

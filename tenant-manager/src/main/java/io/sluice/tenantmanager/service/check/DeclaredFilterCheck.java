@@ -85,7 +85,8 @@ public final class DeclaredFilterCheck {
             return;
         }
         Declared next = left.next();
-        shards.subscriptions(next.group.shard(), next.group.id(), next.queue.id(), Names.justBefore(next.name), 1)
+        shards.subscriptions(
+                        next.group.shard(), next.group.id(), next.queue.id(), Names.justBefore(next.name), /* max= */ 1)
                 .map(found ->
                         found.stream().filter(next::differsFrom).findFirst().map(next::refusal))
                 .otherwise(failure -> Optional.of(requester.shardUnavailable(next.group, failure)))

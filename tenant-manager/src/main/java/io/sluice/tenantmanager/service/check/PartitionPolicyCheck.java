@@ -69,8 +69,8 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                 }
                 steps += (pattern.stateCount() + 1L) * name.length();
                 if (steps > MAX_STEPS) {
-                    return "policies of group '" + group.name() + "' are too complex to compare with " + partitioned.size()
-                            + " queues with partitions: shorten their patterns";
+                    return "policies of group '" + group.name() + "' are too complex to compare with "
+                            + partitioned.size() + " queues with partitions: shorten their patterns";
                 }
                 if (pattern.isFoundIn(name)
                         && policy.targets().contains(PolicyTarget.of(own))
@@ -144,14 +144,16 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
                         + " put the policy again first";
             }
         }
-        return problem(group, partitioned, policies.all(), true);
+        return problem(group, partitioned, policies.all(), /* inherits= */ true);
     }
 
     private Future<Optional<Refused>> check(GroupRecord group, List<QueueRecord> partitioned, Requester requester) {
         Future<Optional<String>> problem = control.state().has(FormatFeature.PARTITION_POLICIES)
-                ? HomePolicies.read(shards, group, policies -> Optional.ofNullable(problem(group, partitioned, policies)))
+                ? HomePolicies.read(
+                        shards, group, policies -> Optional.ofNullable(problem(group, partitioned, policies)))
                 : GroupPolicies.all(shards, group)
-                        .map(policies -> Optional.ofNullable(problem(group, partitioned, policies, false)));
+                        .map(policies ->
+                                Optional.ofNullable(problem(group, partitioned, policies, /* inherits= */ false)));
         return problem.map(found -> found.map(why -> Refused.conflict("partitions", why)))
                 .otherwise(failure -> Optional.of(requester.shardUnavailable(group, failure)));
     }

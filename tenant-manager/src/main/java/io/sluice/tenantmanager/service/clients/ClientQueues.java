@@ -95,7 +95,10 @@ public final class ClientQueues implements QueueAdmin {
                 new ControlCommand.GroupSpec(group, form == GroupForm.WORK ? null : form, List.of());
         return problem != null
                 ? Future.succeededFuture(refused(ErrorCode.BAD_FRAME, problem))
-                : perform(caller, new ControlCommand.PutGroup(caller.key().tenant(), spec, false, shards.count()));
+                : perform(
+                        caller,
+                        new ControlCommand.PutGroup(
+                                caller.key().tenant(), spec, /* mustExist= */ false, shards.count()));
     }
 
     @Override
@@ -118,7 +121,7 @@ public final class ClientQueues implements QueueAdmin {
                     ? new ControlCommand.PutGroup(
                             name,
                             new ControlCommand.GroupSpec(queue.group(), null, List.of(spec)),
-                            false,
+                            /* mustExist= */ false,
                             shards.count())
                     : new PutQueue(
                             name,
@@ -178,7 +181,8 @@ public final class ClientQueues implements QueueAdmin {
                 () -> changes.perform(order, requester, PerformOptions.UNREPORTED)
                         .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.confirmed()
                                 ? refused(
-                                        ErrorCode.UNAVAILABLE, "the change is not effective yet: send the request again")
+                                        ErrorCode.UNAVAILABLE,
+                                        "the change is not effective yet: send the request again")
                                 : verdict(outcome.result())));
     }
 
@@ -276,7 +280,8 @@ public final class ClientQueues implements QueueAdmin {
         return shards.ask(
                         home.shard(),
                         ShardQuestion.CONSUMER_GROUPS,
-                        new ConsumerGroupPage.Query(home.groupId(), "", after, Integer.MAX_VALUE, false))
+                        new ConsumerGroupPage.Query(
+                                home.groupId(), "", after, Integer.MAX_VALUE, /* withOffsets= */ false))
                 .compose(page -> {
                     page.rows()
                             .forEach(row -> rows.add(
@@ -313,7 +318,7 @@ public final class ClientQueues implements QueueAdmin {
     }
 
     private static Counts none(Verdict refused) {
-        return new Counts(refused, 0, 0, 0);
+        return new Counts(refused, /* ready= */ 0, /* delayed= */ 0, /* unacked= */ 0);
     }
 
     private static Requester requester(Caller caller) {

@@ -31,12 +31,12 @@ public record Consequence(
 
     /** Returns a loss of so many messages. With 0 messages it is only a note. */
     static Consequence loss(String what, long messages) {
-        return new Consequence(what, messages != 0, messages, "", false, "", List.of());
+        return new Consequence(what, messages != 0, messages, "", /* needsForce= */ false, "", List.of());
     }
 
     /** Returns an effect that drops no messages but breaks a guarantee of the queue, and so needs force. */
     static Consequence risk(String what) {
-        return new Consequence(what, false, 0, "", true, "", List.of());
+        return new Consequence(what, /* drops= */ false, /* messages= */ 0, "", /* needsForce= */ true, "", List.of());
     }
 
     Consequence undoneBy(String command) {
@@ -44,7 +44,8 @@ public record Consequence(
     }
 
     Consequence needingForce() {
-        return new Consequence(what, true, messages, undoCommand, true, item, subscriptionPath);
+        return new Consequence(
+                what, /* drops= */ true, messages, undoCommand, /* needsForce= */ true, item, subscriptionPath);
     }
 
     public Consequence withItem(String named) {

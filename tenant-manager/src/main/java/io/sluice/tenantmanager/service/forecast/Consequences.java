@@ -35,7 +35,7 @@ import java.util.TreeMap;
  * logged, since a shard cannot refuse a definition afterwards. Safe for any thread.
  */
 public final class Consequences {
-    public static final Done NO_DEFINITION = new Done(false, null, List.of(), List.of(), 0);
+    public static final Done NO_DEFINITION = new Done(/* created= */ false, null, List.of(), List.of(), /* index= */ 0);
 
     private final ControlService control;
     private final Surveys surveys;

@@ -75,8 +75,8 @@ final class GrowthConsequences {
             return List.of(Consequence.risk(subject + "for about 40 s, acks free no capacity in the new partitions,"
                     + " so publishes are rejected at their length limit; raise it first to fit 40 s of messages"));
         }
-        return List.of(Consequence.note(
-                subject + "its length limit may drop messages of a subscription with a filter sooner in the new partitions"));
+        return List.of(Consequence.note(subject
+                + "its length limit may drop messages of a subscription with a filter sooner in the new partitions"));
     }
 
     private static boolean promisesOrder(QueueOptions options) {
@@ -117,6 +117,7 @@ final class GrowthConsequences {
             found.add(Consequence.note(subject + "a subscription with a filter that enters a new partition after its"
                     + " first message counts all messages there, in its lag and in the length limits"));
         }
-        found.add(Consequence.note(subject + "length limits apply to each partition, and the number of partitions cannot be reduced"));
+        found.add(Consequence.note(
+                subject + "length limits apply to each partition, and the number of partitions cannot be reduced"));
     }
 }

@@ -100,7 +100,13 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
             return List.of(Consequence.loss(what, foreign).needingForce());
         }
         QueueSurvey.Surveyed target = to.queues().get(0);
-        QueueRecord named = new QueueRecord(target.queueId(), successor, target.ownOptions(), new TreeMap<>(), 0, true);
+        QueueRecord named = new QueueRecord(
+                target.queueId(),
+                successor,
+                target.ownOptions(),
+                new TreeMap<>(),
+                /* revision= */ 0,
+                /* ready= */ true);
         ofTransfer(
                         subject,
                         source,

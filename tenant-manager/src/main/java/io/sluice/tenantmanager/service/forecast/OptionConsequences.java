@@ -146,7 +146,8 @@ record OptionConsequences(Surveys surveys) {
     }
 
     /** Adds the losses by a policy, since another policy may apply to the new queue type. */
-    private Future<List<Consequence>> withPolicyOfQueueType(List<Consequence> known, GroupRecord group, QueueRecord next) {
+    private Future<List<Consequence>> withPolicyOfQueueType(
+            List<Consequence> known, GroupRecord group, QueueRecord next) {
         return !surveys.isExact() || known.stream().anyMatch(Consequence::drops)
                 ? Future.succeededFuture(known)
                 : surveys.some(group, List.of(QueueSurvey.Proposed.of(next.id(), next.options())))
@@ -154,7 +155,8 @@ record OptionConsequences(Surveys surveys) {
                                 .toList());
     }
 
-    private Future<List<Consequence>> ofTemporaryQueues(GroupRecord group, Map<String, QueueOptions> added, boolean undeletes) {
+    private Future<List<Consequence>> ofTemporaryQueues(
+            GroupRecord group, Map<String, QueueOptions> added, boolean undeletes) {
         List<QueueSurvey.Proposed> namesakes = added.entrySet().stream()
                 .map(each -> QueueSurvey.Proposed.of(LocalQueueIds.of(group.id(), each.getKey()), each.getValue()))
                 .toList();
@@ -226,7 +228,8 @@ record OptionConsequences(Surveys surveys) {
     private List<Consequence> replaced(
             GroupRecord group, QueueSurvey.Surveyed local, QueueOptions defined, boolean undeletes) {
         String subject = address(group, local) + ": ";
-        String description = "the temporary queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
+        String description =
+                "the temporary queue of that name, with " + plural(local.messages(), "message") + " and its bindings";
         QueueOptions own = local.ownOptions();
         if (undeletes
                 || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
@@ -297,8 +300,8 @@ record OptionConsequences(Surveys surveys) {
         List<Consequence> found = new ArrayList<>();
         long count = Math.max(excess.expiring(), excess.overflowing());
         if (count > 0) {
-            String cause =
-                    address(group, queue) + ": " + (count == excess.expiring() ? expiry(excess) : "its new length limit");
+            String cause = address(group, queue) + ": "
+                    + (count == excess.expiring() ? expiry(excess) : "its new length limit");
             // The count may include messages that are still in another queue or partition.
             String part = (excess.counted() ? "" : "up to ")
                     + (count > queue.messages()

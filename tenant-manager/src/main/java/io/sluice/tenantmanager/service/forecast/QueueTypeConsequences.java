@@ -79,7 +79,8 @@ final class QueueTypeConsequences {
             note("consumers that name no subscription share the durable subscription '" + defaultSubscription() + "'");
             note("consumers that have a selector are closed");
             if (inPlace && declaresMatchOfDefault()) {
-                note("subscription '" + defaultSubscription() + "' gets every message, whatever this request declares for it:"
+                note("subscription '" + defaultSubscription()
+                        + "' gets every message, whatever this request declares for it:"
                         + " declare it with '#' now, and give it its filter and selector in a later request");
             }
         }
@@ -141,7 +142,8 @@ final class QueueTypeConsequences {
         if (subscriptions.stream().noneMatch(each -> each.name().equals(defaultSubscription()) && takesAll(each))) {
             loss(
                     stored,
-                    "found no subscription '" + defaultSubscription() + "' that takes all messages, so those that only others"
+                    "found no subscription '" + defaultSubscription()
+                            + "' that takes all messages, so those that only others"
                             + " get until the change are dropped: check defaultSubscription");
         }
     }

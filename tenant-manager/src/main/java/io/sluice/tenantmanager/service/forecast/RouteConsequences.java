@@ -70,7 +70,7 @@ record RouteConsequences(Surveys surveys) {
     Future<List<Consequence>> ofQueues(GroupRecord group, List<Long> queueIds) {
         return queueIds.isEmpty()
                 ? Future.succeededFuture(List.of())
-                : atRisk(group, surveys.atRisk(group, queueIds, NO_CHANGE, 0));
+                : atRisk(group, surveys.atRisk(group, queueIds, NO_CHANGE, /* endedSessionStateId= */ 0));
     }
 
     ConsequenceQuery ofSessionState(GroupRecord group, long sessionStateId) {
@@ -85,7 +85,10 @@ record RouteConsequences(Surveys surveys) {
         return onlyAdds
                 ? Stream.empty()
                 : Stream.of(new ConsequenceQuery(
-                        group, () -> atRisk(group, surveys.atRisk(group, List.of(), change.toBytes(), 0))));
+                        group,
+                        () -> atRisk(
+                                group,
+                                surveys.atRisk(group, List.of(), change.toBytes(), /* endedSessionStateId= */ 0))));
     }
 
     private static Future<List<Consequence>> atRisk(GroupRecord group, Future<Long> counted) {

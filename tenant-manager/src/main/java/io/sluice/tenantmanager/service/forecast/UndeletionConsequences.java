@@ -41,7 +41,7 @@ record UndeletionConsequences(Surveys surveys) {
         }
         List<QueuePart> parts = after.parts(to.group(), to.queue());
         if (to.merges(item.queue()) && surveys.state().has(FormatFeature.QUEUE_MERGES)) {
-            return new MergeConsequences(surveys, parts, item.queue(), true).all();
+            return new MergeConsequences(surveys, parts, item.queue(), /* begins= */ true).all();
         }
         return parts.stream()
                 .map(part -> new ConsequenceQuery(

@@ -25,7 +25,7 @@ public record UseFinding(String item, String what, boolean known, Kind kind, Str
     }
 
     public static UseFinding warning(String what) {
-        return new UseFinding("", what, false, Kind.WARNING, "");
+        return new UseFinding("", what, /* known= */ false, Kind.WARNING, "");
     }
 
     public boolean isWarning() {

@@ -146,7 +146,8 @@ public final class ContentCounter {
     }
 
     private Future<TenantContents> addLocals(TenantContents before, GroupRecord group, String after) {
-        LocalsPage.Query query = new LocalsPage.Query(group.id(), false, after, 0, QUEUES_PER_QUERY);
+        LocalsPage.Query query =
+                new LocalsPage.Query(group.id(), /* ofPresences= */ false, after, /* afterId= */ 0, QUEUES_PER_QUERY);
         return shards.ask(group.shard(), ShardQuestion.LOCALS, query)
                 .map(LocalsPage::queues)
                 .compose(rows -> {

@@ -23,7 +23,15 @@ public record ExpiryReport(List<ExpiryPage.Row> rows, boolean complete) {
         Map<String, ExpiryPage.Row> byQueue = new LinkedHashMap<>();
         for (ExpiryPage.Row row : rows) {
             String name = Partitions.plain(row.queue());
-            ExpiryPage.Row sum = byQueue.getOrDefault(name, new ExpiryPage.Row(row.queueId(), name, 0, 0, false, true));
+            ExpiryPage.Row sum = byQueue.getOrDefault(
+                    name,
+                    new ExpiryPage.Row(
+                            row.queueId(),
+                            name,
+                            /* overdue= */ 0,
+                            /* expiring= */ 0,
+                            /* held= */ false,
+                            /* exact= */ true));
             byQueue.put(
                     name,
                     new ExpiryPage.Row(

@@ -19,7 +19,7 @@ public final class GroupPolicies {
 
     /** Returns all policies of the group. It needs format version 4. */
     public static Future<List<PolicySpec>> all(DataShards shards, GroupRecord group) {
-        return pages(shards, group, 0, new ArrayList<>());
+        return pages(shards, group, /* afterId= */ 0, new ArrayList<>());
     }
 
     private static Future<List<PolicySpec>> pages(

@@ -48,7 +48,7 @@ public final class HomePolicies {
 
     /** Reads the policies, and applies {@code use} to them off the event loop, since matching many names takes long. */
     public static <T> Future<T> read(DataShards shards, GroupRecord home, Function<HomePolicies, T> use) {
-        return pages(shards, home, 0, new ArrayList<>()).compose(policies -> {
+        return pages(shards, home, /* afterId= */ 0, new ArrayList<>()).compose(policies -> {
             var context = Vertx.currentContext();
             return context == null || policies.ranked.isEmpty()
                     ? Future.succeededFuture(use.apply(policies))

@@ -60,7 +60,7 @@ public record Surveys(ControlState state, DataShards shards) {
     /** Surveys all queues of the group, including temporary and hidden ones. */
     public Future<QueueSurvey> all(GroupRecord group) {
         return isExact()
-                ? pages(group, List.of(), new byte[0], 0)
+                ? pages(group, List.of(), new byte[0], /* sessionStateId= */ 0)
                 : some(
                                 group,
                                 group.queues().values().stream()
@@ -159,7 +159,8 @@ public record Surveys(ControlState state, DataShards shards) {
                         home,
                         policies -> assigning(policies.choose(queue, queue.options()))
                                 .toBytes());
-        return policy.compose(change -> pages(group, proposed, change, 0, subject, inbound(group)));
+        return policy.compose(
+                change -> pages(group, proposed, change, /* sessionStateId= */ 0, subject, inbound(group)));
     }
 
     /**
@@ -172,7 +173,7 @@ public record Surveys(ControlState state, DataShards shards) {
                 group,
                 List.of(),
                 new byte[0],
-                0,
+                /* sessionStateId= */ 0,
                 QueueSurvey.Subject.QUEUES,
                 OutboxedMessages.at(restored, group, state, shards));
     }
@@ -193,8 +194,9 @@ public record Surveys(ControlState state, DataShards shards) {
         Future<QueueSurvey> all = Future.succeededFuture(QueueSurvey.EMPTY);
         for (int from = 0; from < byId.size(); from += QUEUES_PER_QUERY) {
             List<QueueSurvey.Proposed> part = byId.subList(from, Math.min(byId.size(), from + QUEUES_PER_QUERY));
-            all = all.compose(earlier -> (isExact() ? pages(group, part, change, 0) : estimate(group, part))
-                    .map(more -> join(earlier, more)));
+            all = all.compose(
+                    earlier -> (isExact() ? pages(group, part, change, /* sessionStateId= */ 0) : estimate(group, part))
+                            .map(more -> join(earlier, more)));
         }
         return all;
     }
@@ -202,7 +204,7 @@ public record Surveys(ControlState state, DataShards shards) {
     public Future<QueueSurvey> afterPolicyChange(GroupRecord group, RoutingChange policyChange) {
         GroupRecord home = homeOf(group);
         if (home == null) {
-            return pages(group, List.of(), policyChange.toBytes(), 0);
+            return pages(group, List.of(), policyChange.toBytes(), /* sessionStateId= */ 0);
         }
         List<QueueSurvey.Proposed> queues = group.queues().values().stream()
                 .map(queue -> QueueSurvey.Proposed.unchanged(queue.id()))
@@ -218,7 +220,8 @@ public record Surveys(ControlState state, DataShards shards) {
         return withTimeout(shards.ask(
                         group.shard(),
                         ShardQuestion.LOCALS,
-                        new LocalsPage.Query(group.id(), true, "", sessionStateId - 1, 1)))
+                        new LocalsPage.Query(
+                                group.id(), /* ofPresences= */ true, "", sessionStateId - 1, /* most= */ 1)))
                 .map(page -> page.presences().stream()
                         .anyMatch(
                                 row -> row.id() == sessionStateId && StoredConsumerGroup.isCoordinator(row.keyName())));
@@ -232,7 +235,7 @@ public record Surveys(ControlState state, DataShards shards) {
 
     /** Counts the messages of a subject that depends on no change. Finds 0 before format version 5. */
     public Future<Long> count(GroupRecord group, QueueSurvey.Subject subject) {
-        return count(group, subject, List.of(), new byte[0], 0);
+        return count(group, subject, List.of(), new byte[0], /* sessionStateId= */ 0);
     }
 
     /** See {@link QueueSurvey.Subject#OWN_TTL}. Finds {@link #UNCOUNTED} before format version 6. */
@@ -243,14 +246,14 @@ public record Surveys(ControlState state, DataShards shards) {
                         QueueSurvey.Subject.OWN_TTL,
                         List.of(part.queue().id()),
                         new byte[0],
-                        0)
+                        /* sessionStateId= */ 0)
                 : Future.succeededFuture(UNCOUNTED);
     }
 
     /** See {@link QueueSurvey.Subject#INTERLEAVED}. Finds 0 before format version 6, whose runs are in the heap. */
     public Future<Long> interleavedRuns(GroupRecord group, long queueId) {
         return state.has(FormatFeature.INDEX_PAGES)
-                ? count(group, QueueSurvey.Subject.INTERLEAVED, List.of(queueId), new byte[0], 0)
+                ? count(group, QueueSurvey.Subject.INTERLEAVED, List.of(queueId), new byte[0], /* sessionStateId= */ 0)
                 : Future.succeededFuture(0L);
     }
 
@@ -267,7 +270,7 @@ public record Surveys(ControlState state, DataShards shards) {
         List<QueueSurvey.Proposed> queues =
                 queueIds.stream().map(QueueSurvey.Proposed::unchanged).toList();
         var query = new QueueSurvey.Query(
-                group.id(), 0, queues, ByteBuffer.wrap(change), sessionStateId, List.of(), subject);
+                group.id(), /* afterId= */ 0, queues, ByteBuffer.wrap(change), sessionStateId, List.of(), subject);
         return withTimeout(shards.ask(group.shard(), ShardQuestion.SURVEY, query))
                 .map(QueueSurvey::messages);
     }
@@ -345,7 +348,12 @@ public record Surveys(ControlState state, DataShards shards) {
                                     report.details()));
                         }
                     }
-                    return new QueueSurvey(rows, 0, 0, 0, false);
+                    return new QueueSurvey(
+                            rows,
+                            /* nextId= */ 0,
+                            /* groupHeapBytes= */ 0,
+                            /* messages= */ 0,
+                            /* quarantined= */ false);
                 });
     }
 
@@ -362,15 +370,15 @@ public record Surveys(ControlState state, DataShards shards) {
                 ByteBuffer.wrap(queue.options().toBytes()),
                 stored,
                 Math.max(stats.ready(), stored - stats.unacked()),
-                0,
+                /* forwarding= */ 0,
                 stats.bytes(),
-                0,
+                /* heapBytes= */ 0,
                 new QueueSurvey.Excess(
                         Math.max(0, overflowing),
                         expires ? stored : 0,
                         QueueSurvey.lifeMs(next),
-                        false,
-                        0,
+                        /* counted= */ false,
+                        /* idleMs= */ 0,
                         !next.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty()));
     }
 
@@ -381,7 +389,8 @@ public record Surveys(ControlState state, DataShards shards) {
         return withTimeout(shards.ask(
                         group.shard(),
                         ShardQuestion.LOCALS,
-                        new LocalsPage.Query(group.id(), false, after, 0, QUEUES_PER_QUERY)))
+                        new LocalsPage.Query(
+                                group.id(), /* ofPresences= */ false, after, /* afterId= */ 0, QUEUES_PER_QUERY)))
                 .map(LocalsPage::queues)
                 .compose(rows -> {
                     QueueSurvey page = new QueueSurvey(
@@ -389,10 +398,10 @@ public record Surveys(ControlState state, DataShards shards) {
                                     .map(row -> estimate(group, row))
                                     .filter(row -> wanted.test(row.queueId()))
                                     .toList(),
-                            0,
-                            0,
-                            0,
-                            false);
+                            /* nextId= */ 0,
+                            /* groupHeapBytes= */ 0,
+                            /* messages= */ 0,
+                            /* quarantined= */ false);
                     return rows.size() < QUEUES_PER_QUERY
                             ? Future.succeededFuture(page)
                             : locals(group, rows.get(rows.size() - 1).name(), wanted)
@@ -409,9 +418,9 @@ public record Surveys(ControlState state, DataShards shards) {
                 options,
                 row.waiting() + row.unacked(),
                 row.waiting(),
-                0,
+                /* forwarding= */ 0,
                 row.bytes(),
-                0,
+                /* heapBytes= */ 0,
                 QueueSurvey.Excess.NONE);
     }
 }

@@ -24,7 +24,7 @@ public final class TemporaryQueueLookup {
         if (!state.has(FormatFeature.LOCAL_QUEUES)) {
             return Future.succeededFuture(Optional.empty());
         }
-        return page(shards, group, Names.justBefore(name), 1)
+        return page(shards, group, Names.justBefore(name), /* max= */ 1)
                 .map(rows ->
                         rows.stream().filter(row -> row.name().equals(name)).findFirst());
     }
@@ -32,7 +32,10 @@ public final class TemporaryQueueLookup {
     /** Returns the first temporary queues whose names follow {@code after}. */
     public static Future<List<LocalsPage.TemporaryQueueRow>> page(
             DataShards shards, GroupRecord group, String after, int max) {
-        return shards.ask(group.shard(), ShardQuestion.LOCALS, new LocalsPage.Query(group.id(), false, after, 0, max))
+        return shards.ask(
+                        group.shard(),
+                        ShardQuestion.LOCALS,
+                        new LocalsPage.Query(group.id(), /* ofPresences= */ false, after, /* afterId= */ 0, max))
                 .timeout(SHARD_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .map(LocalsPage::queues);
     }

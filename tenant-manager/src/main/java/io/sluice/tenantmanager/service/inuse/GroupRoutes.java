@@ -185,7 +185,7 @@ final class GroupRoutes {
 
     private synchronized Future<List<RoutingChange>> declared() {
         if (declared == null) {
-            declared = list(false, 0, new ArrayList<>());
+            declared = list(/* ofBindings= */ false, /* afterId= */ 0, new ArrayList<>());
         }
         return declared;
     }
@@ -193,7 +193,7 @@ final class GroupRoutes {
     private synchronized Future<List<RoutingChange>> all() {
         if (all == null) {
             all = declared()
-                    .compose(exchanges -> list(true, 0, new ArrayList<>())
+                    .compose(exchanges -> list(/* ofBindings= */ true, /* afterId= */ 0, new ArrayList<>())
                             .map(bindings -> Stream.of(exchanges, bindings, changes)
                                     .flatMap(List::stream)
                                     .toList()));

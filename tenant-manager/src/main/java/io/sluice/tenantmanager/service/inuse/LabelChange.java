@@ -31,20 +31,26 @@ record LabelChange(HarmRule rule, Object before, Object after) {
      */
     static final Map<String, Function<String, Object>> READERS = Map.ofEntries(
             Map.entry("sqs.MaximumMessageSize", number(1_024, 1 << 20, 1 << 20)),
-            Map.entry("sqs.VisibilityTimeout", number(0, 43_200, 30)),
-            Map.entry("sqs.ReceiveMessageWaitTimeSeconds", number(0, 20, 0)),
+            Map.entry("sqs.VisibilityTimeout", number(/* min= */ 0, /* max= */ 43_200, /* standard= */ 30)),
+            Map.entry("sqs.ReceiveMessageWaitTimeSeconds", number(/* min= */ 0, /* max= */ 20, /* standard= */ 0)),
             Map.entry("sqs.ContentBasedDeduplication", text -> text.equals("true")),
             Map.entry("sqs.DeduplicationScope", text -> text.equals("messageGroup") ? text : "queue"),
-            Map.entry("kafka.max.message.bytes", number(0, Integer.MAX_VALUE, 1_048_588)),
-            Map.entry("kafka.message.timestamp.after.max.ms", number(0, Long.MAX_VALUE, 3_600_000)),
+            Map.entry("kafka.max.message.bytes", number(/* min= */ 0, Integer.MAX_VALUE, /* standard= */ 1_048_588)),
+            Map.entry(
+                    "kafka.message.timestamp.after.max.ms",
+                    number(/* min= */ 0, Long.MAX_VALUE, /* standard= */ 3_600_000)),
             Map.entry("kafka.message.timestamp.before.max.ms", number(0, Long.MAX_VALUE, Long.MAX_VALUE)),
             Map.entry("kafka.message.timestamp.difference.max.ms", number(0, Long.MAX_VALUE, Long.MAX_VALUE)),
             Map.entry("kafka.message.timestamp.type", text -> text.equals("LogAppendTime") ? text : "CreateTime"),
             Map.entry("kafka.cleanup.policy", text -> text.isEmpty() ? "delete" : text),
             Map.entry(COMPRESSION_TYPE, text -> text.equals("zstd") ? text : "producer"),
             Map.entry("kafka.auto.create.topics.enable", LabelChange::isNotFalse),
-            Map.entry("kafka.group.consumer.session.timeout.ms", number(6_000, 1_800_000, 45_000)),
-            Map.entry("kafka.group.consumer.heartbeat.interval.ms", number(100, 15_000, 5_000)),
+            Map.entry(
+                    "kafka.group.consumer.session.timeout.ms",
+                    number(/* min= */ 6_000, /* max= */ 1_800_000, /* standard= */ 45_000)),
+            Map.entry(
+                    "kafka.group.consumer.heartbeat.interval.ms",
+                    number(/* min= */ 100, /* max= */ 15_000, /* standard= */ 5_000)),
             Map.entry("kafka.sluice.group.not.found.enable", LabelChange::isNotFalse),
             Map.entry("kafka.sluice.message.bytes.details.enable", LabelChange::isNotFalse),
             Map.entry("sluice.earlyConfirm", Boolean::parseBoolean),

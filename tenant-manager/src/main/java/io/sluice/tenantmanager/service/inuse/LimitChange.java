@@ -128,7 +128,8 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
         String reached = whose + " rate reached ";
         return HarmVerdict.of(
                         Math.max(after.value(), after.burst()), second, reached + second + "/s within the last hour")
-                .or(HarmVerdict.of(after.value(), sustained, reached + sustained + "/s over 10 s within the last hour"));
+                .or(HarmVerdict.of(
+                        after.value(), sustained, reached + sustained + "/s over 10 s within the last hour"));
     }
 
     private HarmVerdict judgeOperations(Peak peak) {

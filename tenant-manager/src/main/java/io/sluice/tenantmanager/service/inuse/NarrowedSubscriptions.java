@@ -58,7 +58,8 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     private Future<List<UseFinding>> warnOf(TenantRecord tenant, List<QueuePart> parts, String name) {
         String remark = "; it is no longer declared, but stays and gets messages: check its name, or delete it";
         return ShardUseSearch.firstOf(List.of(
-                        search.ofSubscriptions(tenant, parts, name, false, ""), () -> arrivals(parts, name, "")))
+                        search.ofSubscriptions(tenant, parts, name, /* others= */ false, ""),
+                        () -> arrivals(parts, name, "")))
                 .get()
                 .map(found -> found.stream()
                         .map(use -> UseFinding.warning(use.what() + remark))
@@ -124,7 +125,7 @@ record NarrowedSubscriptions(ShardUseSearch search) {
 
     private Future<List<UseFinding>> usesOf(TenantRecord tenant, MatchChange change, String item) {
         SearchStep uses = ShardUseSearch.firstOf(List.of(
-                search.ofSubscriptions(tenant, change.parts(), change.name(), false, item),
+                search.ofSubscriptions(tenant, change.parts(), change.name(), /* others= */ false, item),
                 () -> arrivals(change.parts(), change.name(), item)));
         return change.survey(search.shards())
                 .map(found -> found.stream().allMatch(change::widens))

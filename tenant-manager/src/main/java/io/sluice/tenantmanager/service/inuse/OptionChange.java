@@ -298,7 +298,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     private HarmVerdict age(Use use) {
         long lifeMs = QueueSurvey.lifeMs(after);
         long waitedMs = use.load.peak(QueuePast.Point::oldestAgeMs);
-        HarmVerdict found = HarmVerdict.of(lifeMs, waitedMs, "a message waited " + waitedMs + " ms within the last hour");
+        HarmVerdict found =
+                HarmVerdict.of(lifeMs, waitedMs, "a message waited " + waitedMs + " ms within the last hour");
         if (!use.hasRoute || !Forwarding.EXPIRED.isSetIn(after)) {
             found = found.or(use.ofFallbackTime(lifeMs));
         }
@@ -309,8 +310,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             return found.or(HarmVerdict.harmful("the stream is only compacted now, and would then also lose the last"
                     + " value of each message key that is not updated for " + lifeMs + " ms"));
         } else if (lifeMs < MINUTE_MS) {
-            return found.or(HarmVerdict.harmful("the queue is in use, and its messages would expire after only " + lifeMs
-                    + " ms; waits below a minute are not recorded"));
+            return found.or(HarmVerdict.harmful("the queue is in use, and its messages would expire after only "
+                    + lifeMs + " ms; waits below a minute are not recorded"));
         } else if (lifeMs < UsePage.WINDOW_MS && use.restarted && use.load.max(QueueLoad.Partition::unrecorded) > 0) {
             return found.or(HarmVerdict.unknown("the waits of its messages before the node's start are not known"));
         }
@@ -369,7 +370,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         } else if (option != QueueOption.MAX_MESSAGES && option != QueueOption.MAX_BYTES) {
             return found;
         }
-        found = found.or(HarmVerdict.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
+        found = found.or(
+                HarmVerdict.of(fitting, burst, prefix + plural(burst, "message") + " arrived in a short time"));
         if (use.fallback != null && fitting < MIN_FALLBACK_MESSAGES) {
             found = found.or(HarmVerdict.harmful(prefix + "a few failures would fill it, and " + use.fallback.what()));
         }

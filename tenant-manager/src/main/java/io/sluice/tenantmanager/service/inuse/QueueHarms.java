@@ -142,7 +142,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         String change = subject(queue) + ": the mode of subscription '" + name + "' ";
         HarmRule rule = HarmTable.of(Scope.QUEUE, QueueOption.MODES.label());
         Function<String, Future<List<UseFinding>>> ofUse = other -> uses.ofSubscriptions(
-                        tenant, queue.parts, name, false, item)
+                        tenant, queue.parts, name, /* others= */ false, item)
                 .get()
                 .map(found -> found.stream()
                         .map(HarmVerdict::inUse)
@@ -409,7 +409,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                                 .get()
                                 .map(found -> found.isEmpty()
                                         ? HarmVerdict.HARMLESS
-                                        : HarmVerdict.harmful(loss + found.get(0).what())))
+                                        : HarmVerdict.harmful(
+                                                loss + found.get(0).what())))
                 .otherwise(HarmVerdict.unknown(Searches.NO_RESPONSE))
                 .map(findings);
     }

@@ -82,13 +82,13 @@ public final class Removals {
         } else if (command instanceof KeepingCommand.RetireItem retire) {
             return retire.queue().isEmpty()
                     ? ofGroup(tenant, retire.group())
-                    : ofQueue(tenant, retire.group(), retire.queue(), true);
+                    : ofQueue(tenant, retire.group(), retire.queue(), /* deletes= */ true);
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return ofGroup(tenant, delete.group());
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
-            return ofQueue(tenant, delete.group(), delete.queue(), true);
+            return ofQueue(tenant, delete.group(), delete.queue(), /* deletes= */ true);
         } else if (command instanceof ControlCommand.PurgeQueue purge) {
-            return ofQueue(tenant, purge.group(), purge.queue(), false);
+            return ofQueue(tenant, purge.group(), purge.queue(), /* deletes= */ false);
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return ofSubscription(tenant, drop.group(), drop.queue(), drop.subscription());
         } else if (command instanceof KeepingCommand.RetireSubscription retire) {
@@ -191,7 +191,7 @@ public final class Removals {
                 : removal(
                         tenant,
                         ItemNames.of("subscription", tenant.name(), group, queue, name),
-                        item -> shards.ofSubscriptions(tenant, parts, name, false, item));
+                        item -> shards.ofSubscriptions(tenant, parts, name, /* others= */ false, item));
     }
 
     /**
@@ -221,7 +221,7 @@ public final class Removals {
                 String item = ItemNames.queue(before.name(), group.name(), queue.name());
                 if (queue.form() == GroupForm.WORK && old.form() != GroupForm.WORK) {
                     String stays = queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION);
-                    steps.add(shards.ofSubscriptions(before, parts, stays, true, item));
+                    steps.add(shards.ofSubscriptions(before, parts, stays, /* others= */ true, item));
                 }
             }
         }

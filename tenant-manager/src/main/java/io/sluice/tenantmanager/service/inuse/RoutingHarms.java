@@ -79,8 +79,8 @@ public final class RoutingHarms {
                 requester -> policyOutcome()
                         .compose(
                                 outcome -> ofPolicy(outcome, () -> routes.uses().apply(requester)),
-                                failure -> Future.succeededFuture(
-                                        List.of(uses.ofUnavailablePolicy(subject.tenant, subject.group, policyName())))));
+                                failure -> Future.succeededFuture(List.of(
+                                        uses.ofUnavailablePolicy(subject.tenant, subject.group, policyName())))));
     }
 
     /** Removes the losses that a shard has counted, but that another binding or an assumed change prevents. */
@@ -147,7 +147,7 @@ public final class RoutingHarms {
         String item = ItemNames.of("policy", subject.tenant.name(), subject.group.name(), policyName());
         String what = "policy " + subject.group.name() + "/" + policyName() + " may harm queues that were not checked: "
                 + Searches.NO_RESPONSE;
-        UseFinding unchecked = new UseFinding(item, what, false, UseFinding.Kind.SETTING, "");
+        UseFinding unchecked = new UseFinding(item, what, /* known= */ false, UseFinding.Kind.SETTING, "");
         return new Searches.Search(
                 LocalQueueIds.isLocal(queue.id())
                         ? () -> search.step()
@@ -259,8 +259,8 @@ public final class RoutingHarms {
         return use.ofFallbackTime(idleMs)
                 .or(
                         idleMs < OptionChange.MINUTE_MS
-                                ? HarmVerdict.harmful("the queue would be deleted with its messages after only " + idleMs
-                                        + " ms without a consumer, and " + evidence)
+                                ? HarmVerdict.harmful("the queue would be deleted with its messages after only "
+                                        + idleMs + " ms without a consumer, and " + evidence)
                                 : HarmVerdict.warning(evidence));
     }
 

@@ -55,7 +55,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
      *
      * @param detail describes which part of the subject a row is; the text may be empty
      */
-    private record SearchTarget(TenantRecord tenant, String item, String subject, Function<UsePage.Row, String> detail) {
+    private record SearchTarget(
+            TenantRecord tenant, String item, String subject, Function<UsePage.Row, String> detail) {
         UseFinding of(UsePage.Row row) {
             String part = detail.apply(row);
             if (row.consumers() > 0) {
@@ -99,8 +100,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
      */
     SearchStep ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
         String subject = "an auto-delete exchange that ends with queue " + group.name() + "/" + queue;
-        SearchTarget target =
-                new SearchTarget(tenant, ItemNames.queue(tenant.name(), group.name(), queue), subject, ShardUseSearch::ledTo);
+        SearchTarget target = new SearchTarget(
+                tenant, ItemNames.queue(tenant.name(), group.name(), queue), subject, ShardUseSearch::ledTo);
         UsePage.Query query = UsePage.Query.of(group.id(), Subject.ROUTING, queueId, "");
         return firstOf(List.of(
                 step(target, group, query),
@@ -173,8 +174,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     SearchStep ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
         return firstOf(groups.stream()
                 .flatMap(group -> {
-                    SearchTarget target =
-                            new SearchTarget(tenant, item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
+                    SearchTarget target = new SearchTarget(
+                            tenant, item, subject, row -> "queue " + group.name() + "/" + row.name() + ", ");
                     return Stream.of(
                             step(target, group, UsePage.Query.of(group.id(), Subject.QUEUES, 0, "")),
                             ofConsumerGroups(
@@ -188,7 +189,14 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
         return survey.queues().stream()
                 .filter(row -> LocalQueueIds.isLocal(row.queueId()))
                 .map(row -> new QueuePart(
-                        group, new QueueRecord(row.queueId(), row.name(), row.ownOptions(), new TreeMap<>(), 0, true)))
+                        group,
+                        new QueueRecord(
+                                row.queueId(),
+                                row.name(),
+                                row.ownOptions(),
+                                new TreeMap<>(),
+                                /* revision= */ 0,
+                                /* ready= */ true)))
                 .toList();
     }
 
@@ -210,7 +218,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                     tenant, ItemNames.binding(tenant.name(), group.name(), binding), subject, ShardUseSearch::ledTo);
         } else if (change instanceof RoutingChange.DeleteExchange delete) {
             String item = ItemNames.of("exchange", tenant.name(), group.name(), delete.name());
-            target = new SearchTarget(tenant, item, "exchange " + group.name() + "/" + delete.name(), ShardUseSearch::ledTo);
+            target = new SearchTarget(
+                    tenant, item, "exchange " + group.name() + "/" + delete.name(), ShardUseSearch::ledTo);
         } else if (change instanceof RoutingChange.PutPolicy put) {
             target = ofPolicy(tenant, group, put.policy().name());
         } else if (change instanceof RoutingChange.DeletePolicy delete) {
@@ -219,7 +228,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
             return Removal.nothing(tenant.name());
         }
         UsePage.Query query = UsePage.Query.of(group.id(), change);
-        SearchStep step = firstOf(List.of(step(target, group, query), ofDeadLetters(target, target.subject, group, query)));
+        SearchStep step =
+                firstOf(List.of(step(target, group, query), ofDeadLetters(target, target.subject, group, query)));
         // Most policies take no route away, so their consequences keep the items of their queues.
         return change.feature() == FormatFeature.POLICIES
                 ? new Removal(tenant.name(), "", requester -> unlessNoPolicyRoutes(target, group, step))
@@ -307,8 +317,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                     }
                     List<SearchStep> further = new ArrayList<>();
                     for (UsePage.Row row : page.rows()) {
-                        SearchTarget behind =
-                                new SearchTarget(target.tenant, target.item, target.subject, any -> target.detail.apply(row));
+                        SearchTarget behind = new SearchTarget(
+                                target.tenant, target.item, target.subject, any -> target.detail.apply(row));
                         further.add(ofParts(behind, target.tenant.parts(group.name(), row.name())));
                     }
                     if (page.nextId() != 0) {
@@ -335,7 +345,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
 
     private Future<List<UseFinding>> consumerGroups(
             SearchTarget target, GroupRecord home, List<Long> topicIds, String after) {
-        var query = new ConsumerGroupPage.Query(home.id(), "", after, CONSUMER_GROUPS_PER_PAGE, true);
+        var query =
+                new ConsumerGroupPage.Query(home.id(), "", after, CONSUMER_GROUPS_PER_PAGE, /* withOffsets= */ true);
         return Surveys.withTimeout(shards.ask(home.shard(), ShardQuestion.CONSUMER_GROUPS, query))
                 .compose(page -> {
                     List<UseFinding> found = page.rows().stream()

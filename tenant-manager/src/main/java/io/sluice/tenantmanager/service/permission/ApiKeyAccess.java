@@ -21,8 +21,8 @@ public final class ApiKeyAccess {
         return permissions.stream()
                 .filter(permission -> !covers(key.permissions(), TopicRules.withoutFilter(permission)))
                 .findFirst()
-                .map(permission -> "API key '" + key.keyName() + "' cannot create or change an API key that has " + permission
-                        + ", which it does not have itself")
+                .map(permission -> "API key '" + key.keyName() + "' cannot create or change an API key that has "
+                        + permission + ", which it does not have itself")
                 .orElse(null);
     }
 

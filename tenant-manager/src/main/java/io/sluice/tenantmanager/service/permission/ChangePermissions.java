@@ -267,7 +267,8 @@ public record ChangePermissions(ControlState state, boolean force) {
     }
 
     public static String operatorsOnly(Principal key) {
-        return "only the operator may do this, and API key '" + key.keyName() + "' belongs to a tenant: send the admin token";
+        return "only the operator may do this, and API key '" + key.keyName()
+                + "' belongs to a tenant: send the admin token";
     }
 
     /** Returns why the API key may not change that queue, or null. */

@@ -27,7 +27,7 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
 
     /** Returns a forced copy, for a change whose request already implies its consequences. */
     public Requester forcing() {
-        return new Requester(key, from, true, operator);
+        return new Requester(key, from, /* force= */ true, operator);
     }
 
     /**

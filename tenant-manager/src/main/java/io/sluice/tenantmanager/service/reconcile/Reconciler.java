@@ -251,7 +251,8 @@ public final class Reconciler implements AutoCloseable {
                                 Objects.requireNonNull(task.subscription()).forGroup(task.tenantId(), task.groupId()))
                         .mapEmpty();
             case DROP_IMPORT -> dropImport(task);
-            case MOVE_GROUP -> throw new IllegalArgumentException("a move needs a response, so it must be sent by move()");
+            case MOVE_GROUP ->
+                throw new IllegalArgumentException("a move needs a response, so it must be sent by move()");
             case LEAVE_GROUP -> shards.leaveGroup(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());
             case FORGET_IMPORT ->
                 shards.forgetImport(task.shard(), task.tenantId(), task.groupId(), task.controlIndex());

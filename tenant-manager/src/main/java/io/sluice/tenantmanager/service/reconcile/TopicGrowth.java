@@ -88,8 +88,9 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
                                 home.shard(), home.id(), first.queue().id(), name, PAGE_SIZE))
                 .compose(found -> {
                     found.forEach(each -> modes.put(each.name(), each.mode()));
-                    String reached =
-                            found.size() < PAGE_SIZE ? "" : found.get(PAGE_SIZE - 1).name();
+                    String reached = found.size() < PAGE_SIZE
+                            ? ""
+                            : found.get(PAGE_SIZE - 1).name();
                     return reached.isEmpty() || !last.isEmpty() && reached.compareTo(last) >= 0
                             ? Future.succeededFuture(modes)
                             : modesAfter(reached, last, modes);
@@ -120,7 +121,7 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
                                 added.group().id(),
                                 added.queue().id(),
                                 DurablePage.GROWTH,
-                                true)))
+                                /* delete= */ true)))
                 .mapEmpty();
     }
 

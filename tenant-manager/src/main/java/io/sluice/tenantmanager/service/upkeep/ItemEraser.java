@@ -105,7 +105,8 @@ public final class ItemEraser implements AutoCloseable {
     }
 
     private static DeletedItem hypotheticalItem(TenantRecord tenant, KeptContents contents) {
-        return new DeletedItem(Long.MAX_VALUE, tenant.id(), "", List.of(), 0, "", Long.MAX_VALUE, contents, null);
+        return new DeletedItem(
+                Long.MAX_VALUE, tenant.id(), "", List.of(), /* deletedMs= */ 0, "", Long.MAX_VALUE, contents, null);
     }
 
     private void scan() {

@@ -47,8 +47,8 @@ final class KeyEraseChoice {
             while (own.size() > MAX_PER_TENANT) {
                 choose(own.remove(), "too many are kept", chosen);
             }
-            tenants.add(
-                    new TenantItems(own, own.stream().mapToLong(KeptKey::heapBytes).sum()));
+            tenants.add(new TenantItems(
+                    own, own.stream().mapToLong(KeptKey::heapBytes).sum()));
         }
         long sum = tenants.stream().mapToLong(TenantItems::bytes).sum();
         while (sum > heapBytes) {

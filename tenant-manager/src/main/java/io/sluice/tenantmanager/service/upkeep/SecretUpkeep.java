@@ -109,7 +109,7 @@ public final class SecretUpkeep implements AutoCloseable {
                 nextMs = Math.min(nextMs, key.expiresMs());
                 Key.Secret old = key.old();
                 if (old != null && old.endsMs() <= now) {
-                    ended.add(new EndSecret(tenant.name(), key.name(), true, old.id()));
+                    ended.add(new EndSecret(tenant.name(), key.name(), /* old= */ true, old.id()));
                 } else if (old != null) {
                     nextMs = Math.min(nextMs, old.endsMs());
                 }

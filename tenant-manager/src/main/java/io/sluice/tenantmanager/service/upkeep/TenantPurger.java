@@ -96,7 +96,16 @@ public final class TenantPurger implements AutoCloseable {
     /** Forecasts which tenants would be purged early for lack of capacity if this tenant were deleted now. */
     public Future<Forecast> forecast(TenantRecord tenant, @Nullable TenantContents contents, GraceTerms terms) {
         DeletedTenant deleted = new DeletedTenant(
-                tenant, nowMs.getAsLong(), "", Long.MAX_VALUE, contents, ClientTrust.NONE, null, -1, false, terms);
+                tenant,
+                nowMs.getAsLong(),
+                "",
+                Long.MAX_VALUE,
+                contents,
+                ClientTrust.NONE,
+                null,
+                /* dedicatedShard= */ -1,
+                /* pinned= */ false,
+                terms);
         return parts.vertx().executeBlocking(() -> forecast(deleted), false);
     }
 
