@@ -216,7 +216,7 @@ final class Diagnosis {
     }
 
     private Optional<Finding> throttledByRule() {
-        return max(tenant -> tenant.get(SampledMetric.THROTTLED_BY_RULES))
+        return max(tenant -> tenant.get(SampledMetric.HELD_BY_RULES))
                 .map(tenant -> new Finding(
                         Kind.TENANT_HELD_BACK,
                         "A queue group, queue or API key of " + tenant.tenant() + " is at its limit",

@@ -99,8 +99,7 @@ final class Peaks {
         raise(
                 track,
                 at + THROTTLED,
-                sample.get(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES)
-                        + sample.get(SampledMetric.THROTTLED_BY_PUBLISH_BYTES));
+                sample.get(SampledMetric.HELD_BY_PUBLISH_MESSAGES) + sample.get(SampledMetric.HELD_BY_PUBLISH_BYTES));
     }
 
     private static void raise(Track track, int index, double value) {

@@ -5,7 +5,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes the samples that nodes send each other: {@code {"node":"n1","tenants":{"acme":[512.3, …]}}}. */
+/**
+ * Encodes and decodes the samples that nodes send each other.
+ *
+ * <p>A message looks like {@code {"node":"n1","tenants":{"acme":[512.3, …]}}}.
+ */
 final class SampleCodec {
     private static final String NODE = "node";
     private static final String TENANTS = "tenants";

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics that are sampled for each tenant, with their series in {@code /metrics}. Nodes send each other the values
- * in this order, so new constants must come last.
+ * in this order, so new constants must come last. The constants {@code HELD_BY_…} measure throttling.
  */
 enum SampledMetric {
     PUBLISHED(Kind.EVENTS, "sluice_published_total"),
@@ -21,11 +21,11 @@ enum SampledMetric {
     UNACKED(Kind.LEVEL, "sluice_unacked"),
     STORAGE_BYTES(Kind.LEVEL, "sluice_storage_bytes"),
     CONNECTIONS(Kind.LEVEL, "sluice_connections"),
-    THROTTLED_BY_PUBLISH_MESSAGES(Kind.THROTTLED_MS, LimitName.PUBLISH_MESSAGES),
-    THROTTLED_BY_PUBLISH_BYTES(Kind.THROTTLED_MS, LimitName.PUBLISH_BYTES),
-    THROTTLED_BY_DELIVER_MESSAGES(Kind.THROTTLED_MS, LimitName.DELIVER_MESSAGES),
-    THROTTLED_BY_DELIVER_BYTES(Kind.THROTTLED_MS, LimitName.DELIVER_BYTES),
-    THROTTLED_BY_OPERATIONS(Kind.THROTTLED_MS, LimitName.OPERATIONS),
+    HELD_BY_PUBLISH_MESSAGES(Kind.THROTTLED_MS, LimitName.PUBLISH_MESSAGES),
+    HELD_BY_PUBLISH_BYTES(Kind.THROTTLED_MS, LimitName.PUBLISH_BYTES),
+    HELD_BY_DELIVER_MESSAGES(Kind.THROTTLED_MS, LimitName.DELIVER_MESSAGES),
+    HELD_BY_DELIVER_BYTES(Kind.THROTTLED_MS, LimitName.DELIVER_BYTES),
+    HELD_BY_OPERATIONS(Kind.THROTTLED_MS, LimitName.OPERATIONS),
     REFUSED_FOR_CONNECTIONS(Kind.REFUSALS, LimitName.CONNECTIONS),
     REFUSED_FOR_STORAGE_BYTES(Kind.REFUSALS, LimitName.STORAGE_BYTES),
     REFUSED_FOR_MESSAGE_BYTES(Kind.REFUSALS, LimitName.MESSAGE_BYTES),
@@ -34,7 +34,7 @@ enum SampledMetric {
     LOG_COMMANDS(Kind.EVENTS, "sluice_log_commands_total"),
     LOG_BYTES(Kind.EVENTS, "sluice_log_bytes_total"),
     QUARANTINED_GROUPS(Kind.LEVEL, "sluice_quarantined_groups"),
-    THROTTLED_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total"),
+    HELD_BY_RULES(Kind.EVENTS, "sluice_limit_enforced_total"),
     BACKLOG(Kind.LEVEL, "sluice_backlog"),
     EXPIRY_HOLDS(Kind.LEVEL, "sluice_expiry_holds"),
     HUNG_QUEUES(Kind.LEVEL, "sluice_hung_queues");

@@ -15,9 +15,9 @@ class ClusterSamplesTest {
     @Test
     void addsUpWhatTheNodesCountAndTakesTheLargestPauseOfThem() {
         TenantSample here =
-                tenant("acme", Map.of(SampledMetric.PUBLISHED, 10.0, SampledMetric.THROTTLED_BY_PUBLISH_BYTES, 900.0));
+                tenant("acme", Map.of(SampledMetric.PUBLISHED, 10.0, SampledMetric.HELD_BY_PUBLISH_BYTES, 900.0));
         TenantSample there =
-                tenant("acme", Map.of(SampledMetric.PUBLISHED, 5.0, SampledMetric.THROTTLED_BY_PUBLISH_BYTES, 700.0));
+                tenant("acme", Map.of(SampledMetric.PUBLISHED, 5.0, SampledMetric.HELD_BY_PUBLISH_BYTES, 700.0));
         board.take("n1", List.of(here), 0);
         board.take("n2", SampleCodec.samples(SampleCodec.write("n2", List.of(there))), 0);
         TenantSample acme = board.tenants(0).get(0);

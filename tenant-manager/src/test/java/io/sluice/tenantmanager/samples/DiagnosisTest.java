@@ -17,7 +17,7 @@ class DiagnosisTest {
     private static final ClusterView.Shard LEADERLESS = new ClusterView.Shard("shard-1", "", List.of(), 0);
 
     private static final TenantSample REFUSED = tenant("full", Map.of(SampledMetric.REFUSED_FOR_STORAGE_BYTES, 12.0));
-    private static final TenantSample HELD = tenant("fast", Map.of(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES, 940.0));
+    private static final TenantSample HELD = tenant("fast", Map.of(SampledMetric.HELD_BY_PUBLISH_MESSAGES, 940.0));
     private static final TenantSample WAITS = tenant(
             "acme",
             Map.of(SampledMetric.LOG_BYTES, 1e6, SampledMetric.LOG_WAIT_MS, 380.0, SampledMetric.LOG_COMMANDS, 10.0));

@@ -40,8 +40,8 @@ class EventDetectorTest {
 
     @Test
     void tellsWhichLimitsOfWhomAreReached() {
-        TenantSample held = tenant("fast", Map.of(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES, 940.0));
-        TenantSample hardly = tenant("calm", Map.of(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES, 9.0));
+        TenantSample held = tenant("fast", Map.of(SampledMetric.HELD_BY_PUBLISH_MESSAGES, 940.0));
+        TenantSample hardly = tenant("calm", Map.of(SampledMetric.HELD_BY_PUBLISH_MESSAGES, 9.0));
         TenantSample refused = tenant("full", Map.of(SampledMetric.REFUSED_FOR_STORAGE_BYTES, 12.0));
         look(3, new Cluster(true, "n1"), held, hardly, refused);
         assertThat(all())
@@ -53,7 +53,7 @@ class EventDetectorTest {
 
     @Test
     void namesTheGridWhereThatHoldsATenantBack() {
-        Map<SampledMetric, Double> held = Map.of(SampledMetric.THROTTLED_BY_PUBLISH_MESSAGES, 940.0);
+        Map<SampledMetric, Double> held = Map.of(SampledMetric.HELD_BY_PUBLISH_MESSAGES, 940.0);
 
         look(1, new Cluster(true, "n1"), tenant("fast", held), tenant("apart", held));
 

@@ -145,8 +145,7 @@ public final class OffboardingHandlers {
                 + "), and never cut short a grace period that was chosen with --keep: free capacity with `sluice tenant"
                 + " purge` for a tenant that `sluice tenant deleted` lists, or with more disk space or SLUICE_HEAP; or"
                 + " export the tenant and delete it with --purge. The statistics can be some seconds old,"
-                + " so retry before"
-                + " you purge";
+                + " so retry before you purge";
     }
 
     private JsonObject deleted(String name, @Nullable TenantRecord tenant, Done done) {
