@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 public final class AdminDescriptionCache {
     private volatile @Nullable AdminDescription description;
 
-    /** No node waits for another's reading, since that node may end first. */
+    /**
+     * Returns the cached description, or reads it. A node never waits for a read that another node has started, because
+     * that node may stop before the read completes.
+     */
     Future<AdminDescription> get(Vertx vertx) {
         AdminDescription known = description;
         return known != null

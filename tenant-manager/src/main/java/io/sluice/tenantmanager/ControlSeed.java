@@ -32,7 +32,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Writes the first entries of the control shard while no node runs: what an archive defines, then the cluster.
+ * Writes the first entries of a new control shard's log during an offline import: first the plans, tenants and audit
+ * records of an archive, then the nodes of the cluster.
  *
  * <p><em>Invariants:</em> a machine has applied each entry without a refusal before it is written. <em>Confined
  * to:</em> one thread.
@@ -48,13 +49,17 @@ public final class ControlSeed {
     private final int shardCount;
     private int idCount;
 
-    /** The ids of a restored tenant, which its data shards need. @param controlIndex of its definition */
+    /**
+     * The ids that a restored tenant was given. The caller needs them to write the tenant's data shards.
+     *
+     * @param controlIndex the index of the entry that defines the tenant
+     */
     public record Ids(long tenantId, long controlIndex, Map<String, GroupIds> groups) {}
 
     /** The ids of a restored group, and of its queues by name. */
     public record GroupIds(long groupId, int shard, Map<String, Long> queues) {}
 
-    /** @param timeMs of all entries */
+    /** Creates a seed that writes all entries with the time {@code timeMs}. */
     public ControlSeed(LogSeed log, long timeMs, int shardCount) {
         this.log = log;
         this.timeMs = timeMs;
@@ -78,7 +83,10 @@ public final class ControlSeed {
         append(new Restore(List.of(), List.of(), List.of(record)));
     }
 
-    /** The tenant's groups and queues count as ready: the caller defines them in the data shards. */
+    /**
+     * Appends a tenant and returns its new ids. Its groups and queues are marked as ready, so the caller must define
+     * them in the data shards.
+     */
     public Ids add(Item.Tenant tenant) throws IOException {
         if (state.tenant(tenant.name()) != null) {
             throw new IOException("tenant " + tenant.name() + " is defined twice");
@@ -98,14 +106,14 @@ public final class ControlSeed {
     /**
      * Forms the cluster, checks the state's invariants, and finishes the log.
      *
-     * @param nodes sorted ids
-     * @param summary for the audit log
+     * @param nodes the sorted ids of the cluster's nodes
+     * @param summary the description of the import in the audit log
      */
     public void finish(List<String> nodes, int replicaCount, String summary) throws IOException {
         append(new ControlCommand.Note("import archive", "cluster", summary));
         for (String node : nodes) {
             append(new NodeCommand.EnterNode(
-                    node, FormatVersion.NEWEST, nodes, shardCount, replicaCount, List.of(), false));
+                    node, FormatVersion.NEWEST, nodes, shardCount, replicaCount, List.of(), /* newSecret= */ false));
         }
         state.verify();
         log.finish();
@@ -115,7 +123,7 @@ public final class ControlSeed {
         long id = nextId();
         TreeMap<String, Key> keys = new TreeMap<>();
         for (Item.Key key : tenant.keys()) {
-            Key.Secret secret = new Key.Secret(nextId(), key.hash(), key.createdMs(), 0, "", null);
+            Key.Secret secret = new Key.Secret(nextId(), key.hash(), key.createdMs(), /* endsMs= */ 0, /* madeBy= */ "", /* sealed= */ null);
             keys.put(
                     key.name(),
                     new Key(
@@ -123,11 +131,7 @@ public final class ControlSeed {
                             key.permissions(),
                             key.createdMs(),
                             key.hash(),
-                            secret,
-                            null,
-                            null,
-                            null,
-                            null));
+                            secret, /* old= */ null, /* signing= */ null, /* expiry= */ null, /* device= */ null));
         }
         TreeMap<String, GroupRecord> groups = new TreeMap<>();
         for (Item.Group group : tenant.groups()) {
@@ -156,13 +160,13 @@ public final class ControlSeed {
             QueueOptions options = QueueOptions.DEFAULT.with(queue.options());
             queues.put(
                     queue.name(),
-                    new QueueRecord(nextId(), queue.name(), options, new TreeMap<>(), log.nextIndex(), true));
+                    new QueueRecord(nextId(), queue.name(), options, new TreeMap<>(), log.nextIndex(), /* ready= */ true));
         }
         int shard = Math.floorMod(group.shard(), shardCount);
-        return new GroupRecord(id, group.name(), GroupForm.ofLabel(group.form()), shard, true, queues);
+        return new GroupRecord(id, group.name(), GroupForm.ofLabel(group.form()), shard, /* ready= */ true, queues);
     }
 
-    /** As the machine makes ids: the index of the entry, and a number within it. */
+    /** Returns a new id in the layout that the machine uses: the index of the entry, followed by a 16-bit counter. */
     private long nextId() throws IOException {
         if (idCount > 0xFFFF) {
             throw new IOException("a tenant has more than 65,535 keys, groups and queues");

@@ -25,13 +25,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The control machine while no node runs. <em>Confined to:</em> one thread. */
+/**
+ * Loads, inspects and changes the control state while no node runs, for a restore or a recovery. The caller replays the
+ * control log into {@link #machine}. Changes bypass the log, so the caller must write a new snapshot afterwards.
+ *
+ * <p><em>Confined to:</em> one thread.
+ */
 public final class OfflineControl {
     private final ControlState state = new ControlState();
     private final ClusterKeys keys;
     private final LogStateMachine machine;
 
-    /** @param keys those of the new nodes */
+    /** @param keys the cluster's secret that the new nodes will use */
     public OfflineControl(ClusterKeys keys) {
         this.keys = keys;
         TenantDirectory directory = new TenantDirectory(state, new SigningSecrets(keys), state::timeMs);
@@ -58,20 +63,20 @@ public final class OfflineControl {
         return state.tenants().size();
     }
 
-    /** Whether the keys open what the former nodes sealed. */
+    /** Returns whether the new secret contains the key with which each former node encrypted its secrets. */
     public boolean hasFormerSecret() {
         return cluster().members().stream()
                 .flatMap(member -> member.secretIds().stream().limit(1))
                 .allMatch(keys.ids()::contains);
     }
 
-    /** Whether the keys open all messages that are encrypted at rest. */
+    /** Returns whether the new secret can decrypt every storage key, and so all messages that are encrypted at rest. */
     public boolean canDecrypt() {
         List<String> ids = keys.ids();
         return state.encryption().keys().values().stream().allMatch(key -> ids.contains(key.clusterKey()));
     }
 
-    /** The names of living and of kept tenants that have no storage key, by id. */
+    /** Returns the names of the live and soft-deleted tenants that have no storage key, by tenant id. */
     public Map<Long, String> tenantsWithoutStorageKey() {
         Map<Long, String> names = new HashMap<>();
         state.tenants().values().forEach(tenant -> names.put(tenant.id(), tenant.name()));
@@ -82,7 +87,11 @@ public final class OfflineControl {
         return names;
     }
 
-    /** Spreads the shards over other nodes. @param origin for the audit log */
+    /**
+     * Replaces the cluster's nodes, and spreads the shards over the new ones.
+     *
+     * @param origin the source of the restore, for the audit log
+     */
     public void resetMembership(List<String> nodes, int replicaCount, String origin, long nowMs) {
         MembershipReset.apply(
                 state,
@@ -93,12 +102,17 @@ public final class OfflineControl {
                 nowMs);
     }
 
-    /** After {@link #resetMembership}, for logs that end at different moments. Returns what is lost, for people. */
+    /**
+     * Makes the data shards agree with the control state, where their logs end at different moments. Call it after
+     * {@link #resetMembership}.
+     *
+     * @return a description of each loss, for the operator
+     */
     public List<String> align(List<SurvivingGroup> found) {
         return DefinitionAlignment.align(state, found);
     }
 
-    /** With those that can be undeleted. */
+    /** Returns the streams of all tenants, including soft-deleted ones. */
     public List<DefinedStream> streams() {
         return DefinedStreams.of(state);
     }
@@ -128,7 +142,7 @@ public final class OfflineControl {
         }
     }
 
-    /** What was deleted and is past its grace period by then, for people. */
+    /** Describes the soft-deleted tenants, items and API keys whose grace period has ended at that time. */
     public List<String> overdueDeletions(long nowMs) {
         Map<Long, String> names = new HashMap<>();
         state.tenants().values().forEach(tenant -> names.put(tenant.id(), "tenant " + tenant.name()));
@@ -145,7 +159,7 @@ public final class OfflineControl {
         return Stream.concat(Stream.concat(tenants, items), keys).toList();
     }
 
-    /** The time since the last entry does not count towards grace periods. */
+    /** Extends every grace period by the time since the last entry, so that the downtime does not count. */
     public void extendGrace(long nowMs) {
         long awayMs = Math.max(0, nowMs - state.timeMs());
         List.copyOf(state.offboarding().kept().values())
@@ -154,7 +168,9 @@ public final class OfflineControl {
         state.offboarding().keys().keepLonger(awayMs);
     }
 
-    /** After {@link #resetMembership}. Returns whether the version was lower. */
+    /**
+     * Raises the cluster's format version, and returns whether it was lower. Call it after {@link #resetMembership}.
+     */
     public boolean raiseVersion(int version) {
         boolean lower = cluster().version() < version;
         if (lower) {

@@ -80,8 +80,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tenant manager of one node: the control shard's replica, and the directory, admission and admin interface that
- * stand on it.
+ * The entry class of the module: creates and connects the parts of one node's tenant manager. These are the node's
+ * replica of the control shard, the {@link Directory} that authenticates clients, the {@link Admission} that applies
+ * rate limits and quotas, and the routes of the admin API.
  *
  * <p>Safe for any thread.
  */
@@ -152,7 +153,10 @@ public final class TenantManager implements AutoCloseable {
         this.providersTimer = parts.vertx().setPeriodic(PROVIDERS_EVERY_MS, id -> maintainProviders());
     }
 
-    /** Not while the log is replayed: its old entries name origins that may be forbidden by now. */
+    /**
+     * Refreshes the keys of identity providers. It does nothing while the log is replayed, because old entries may name
+     * origins that are no longer allowed.
+     */
     private void maintainProviders() {
         IdentityProviders providers = control.directory().providers();
         if (isReady() && providers.isDue()) {
@@ -173,7 +177,7 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * Opens the log {@code control} and recovers it. Blocks: not for event loops.
+     * Opens and recovers the log {@code control}. It blocks, so do not call it on an event loop.
      *
      * @throws IOException when the log or its snapshot cannot be read
      */
@@ -182,10 +186,10 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * As {@link #start(TenantManagerEnvironment, AdminSettings)}, as one of several nodes.
+     * Like {@link #start(TenantManagerEnvironment, AdminSettings)}, for a node of a cluster.
      *
-     * @param node id of this node
-     * @param members of the control shard when the cluster is formed
+     * @param node the id of this node
+     * @param members the members of the control shard at the time when the cluster is formed
      */
     public static TenantManager start(
             TenantManagerEnvironment parts, AdminSettings settings, String node, LogMembers members)
@@ -194,7 +198,7 @@ public final class TenantManager implements AutoCloseable {
         return new TenantManager(ControlService.open(parts, node, members), parts, settings);
     }
 
-    /** Says which format version this node allows, and lets the operator raise it. Call it before {@link #enter}. */
+    /** Sets the format version that this node allows, and lets the operator raise it. Call it before {@link #enter}. */
     public void allowVersion(String node, OwnVersion version) {
         own = version;
         versions.serve(
@@ -206,20 +210,21 @@ public final class TenantManager implements AutoCloseable {
                             return clusterMap();
                         })
                         .compose(
-                                map -> enter(node, map.staying(), map.replicas().size(), 1, false))
+                                map -> enter(node, map.staying(), map.replicas().size(), /* replicaCount= */ 1, /* newSecret= */ false))
                         .compose(refusal ->
                                 refusal.isEmpty() ? Future.succeededFuture() : Future.failedFuture(refusal)));
     }
 
     /**
-     * Makes this node a member, under a number of its own, and forms the cluster if there is none yet. Completes with
-     * an empty string, or with the reason for which the node must not start. Fails when there is no leader now: try
-     * again.
+     * Registers this node in the control shard, which gives it a node number and forms the cluster if there is none
+     * yet.
      *
-     * @param nodes ids of all nodes, sorted
-     * @param shardCount data shards to be made, if there are none
-     * @param replicaCount nodes for each of these
-     * @param newSecret whether the cluster's secret was lost, and this node has another one
+     * @param nodes the sorted ids of all nodes
+     * @param shardCount the number of data shards to create, if the cluster is new
+     * @param replicaCount the number of replicas of each new data shard
+     * @param newSecret whether the cluster's secret was lost, and this node has a replacement
+     * @return an empty string, or the reason why the node must not start. The future fails if the control shard has no
+     *     leader; the caller should then retry
      */
     public Future<String> enter(String node, List<String> nodes, int shardCount, int replicaCount, boolean newSecret) {
         return control.proposeOwn(entry(node, nodes, shardCount, replicaCount, newSecret))
@@ -227,9 +232,9 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * As {@link #enter}, but waits for a leader and for this node's replica, however long they take.
+     * Like {@link #enter}, but waits without a timeout for a leader, and for this node's replica to catch up.
      *
-     * @param waiting told the reason about every ten seconds
+     * @param waiting receives the reason for the wait about every ten seconds
      */
     public Future<String> enterAtStart(
             String node,
@@ -260,30 +265,32 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * This node leads that log and says that it is held by the nodes that shall hold it by that map. Fails when that
-     * could not be put on record: say it again.
+     * Records that a log which this node leads now has the members that the map assigns to it. If the future fails, the
+     * caller should retry.
      */
     public Future<Void> settle(String log, ClusterMap map) {
         return control.proposeOwn(new NodeCommand.SettleLog(log, map.change())).mapEmpty();
     }
 
     /**
-     * Refuses new clients whenever the leader of the control shard was not heard of for five seconds, since keys may
-     * have been revoked meanwhile.
+     * Starts to watch the control shard's leader. After five seconds without contact, this node refuses new clients,
+     * because API keys may have been revoked meanwhile.
      *
-     * @param leaderHeard whether it is heard of now; asked twice a second
-     * @param heardIndex the highest control index that a node has applied; see {@link Directory#isOutdated}
+     * @param leaderHeard whether this node is in contact with the leader now; polled twice a second
+     * @param heardIndex the highest control index that any node has applied; see {@link Directory#isOutdated}
      */
     public void follow(BooleanSupplier leaderHeard, LongSupplier heardIndex) {
         control.watchLeader(leaderHeard, heardIndex);
     }
 
-    /** Whether the leader of the control shard was not heard of for five seconds, or the directory is outdated. */
+    /**
+     * Returns whether the control shard's leader has been unreachable for five seconds, or the directory is outdated.
+     */
     public boolean isStale() {
         return control.directory().isStale() || control.directory().isOutdated();
     }
 
-    /** The nodes and where the data shards are, as this node's replica of the control shard knows it. */
+    /** Returns the nodes and the placement of the data shards, from this node's replica of the control shard. */
     public ClusterMap clusterMap() {
         return control.state().cluster();
     }
@@ -296,15 +303,16 @@ public final class TenantManager implements AutoCloseable {
                 : "this cluster has used compression, but this node cannot load zstd's native library: " + problem;
     }
 
-    /** The fingerprints of the revoked certificates of nodes, as this node's replica knows them. */
+    /** Returns the fingerprints of the revoked node certificates, from this node's replica of the control shard. */
     public List<String> revokedCertificates() {
         return control.state().revokedCertificates();
     }
 
     /**
-     * Tells the other nodes of a cluster what is used on this one, and hears it from them, from now until it is closed.
+     * Exchanges reports with the other nodes until the result is closed: the tenants' use of their quotas, of the heap,
+     * and of their rates.
      *
-     * @param nodes ids of all nodes, this one among them
+     * @param nodes the ids of all nodes, including this one
      */
     public AutoCloseable shareUsage(String node, Supplier<List<String>> nodes) {
         UsageExchange quotas = new UsageExchange(parts.vertx(), node, nodes, admission, System::nanoTime);
@@ -334,7 +342,10 @@ public final class TenantManager implements AutoCloseable {
         ClusterSeries.show(parts.meters(), clusterName, self, parts.cluster());
     }
 
-    /** Shows the lag of so many consumer groups in the metrics, until the result is closed. */
+    /**
+     * Publishes the lag of Kafka consumer groups in at most {@code maxSeries} metric series, until the result is
+     * closed.
+     */
     public AutoCloseable watchLag(int maxSeries) {
         ConsumerLags lags = new ConsumerLags(control.state(), parts.shards());
         return new LagWatch(parts.vertx(), lags, new GroupMemberList(lists), control.log()::isLeader, maxSeries)
@@ -352,26 +363,30 @@ public final class TenantManager implements AutoCloseable {
                 idleMs);
     }
 
-    /** Token buckets in this node's memory: each node grants the whole rate. */
+    /** Returns Bucket4j token buckets in this node's memory. Each node that uses them grants the whole rate. */
     public static TokenSource localTokens() {
         return new LocalTokenSource();
     }
 
-    /** Token buckets that hold over all nodes of the cluster, spent from leases of this node; the caller closes it. */
+    /**
+     * Returns token buckets that limit the sum over all nodes. This node leases tokens from the cluster's Bucket4j
+     * buckets in Hazelcast, and spends them locally. The caller closes the source.
+     */
     public static TokenSource leasedTokens(ClusterBuckets buckets, Meters meters) {
         return LeasedTokenSource.start(buckets, meters);
     }
 
     /**
-     * The log {@code control}: its status, whether this node leads it. To be read only; the tenant manager closes it.
+     * Returns the log {@code control}, for reading its status and its leader. The caller must not write to it or close
+     * it.
      */
     public ReplicatedLog controlLog() {
         return control.log();
     }
 
     /**
-     * Whether this node knows all tenants; before that {@link Directory#authenticate} answers {@code UNAVAILABLE} for
-     * those it does not know.
+     * Returns whether this node's directory has caught up. Until then, {@link Directory#authenticate} returns
+     * {@code UNAVAILABLE} instead of rejecting an unknown credential.
      */
     public boolean isReady() {
         return control.directory().isCaughtUp();
@@ -385,12 +400,12 @@ public final class TenantManager implements AutoCloseable {
         return admission;
     }
 
-    /** For clients of protocols that change queues. */
+    /** Returns the interface through which protocol adapters create, change and delete queues. */
     public QueueAdmin queueAdmin() {
         return new ClientQueues(control, changes, parts.shards(), operations);
     }
 
-    /** For clients that change exchanges and bindings. */
+    /** Returns the interface through which protocol adapters change exchanges and bindings. */
     public RoutingGuard routingGuard() {
         return new ClientRouting(changes);
     }
@@ -404,9 +419,9 @@ public final class TenantManager implements AutoCloseable {
     }
 
     /**
-     * Routes for every path under {@code /v1/} and {@code /api/}; give it whole requests
-     * ({@code router.handle(request)}), not a mount point. It reads bodies itself: nothing may have paused or read the
-     * request before.
+     * Creates the router for every path under {@code /v1/} and {@code /api/}. Pass it whole requests
+     * ({@code router.handle(request)}) instead of mounting it. It reads request bodies itself, so the caller must not
+     * have paused or read the request.
      */
     public Future<Router> adminRoutes() {
         return adminRoutes(new AdminDescriptionCache());
@@ -444,49 +459,49 @@ public final class TenantManager implements AutoCloseable {
         return new ManagementRoutes(control, parts, admission, changes).addTo(router, beforeBody, maxBodyBytes);
     }
 
-    /** Bodies of tenants' requests take their memory from here; before this is called, they take none. */
+    /** Sets the memory to which the bodies of tenants' requests are charged. Until this call, they are not charged. */
     public void chargeBodies(BodyMemory memory) {
         bodyMemory = memory;
     }
 
-    /** The same for the messages that tenants look at. */
+    /** Sets the memory to which responses are charged when a tenant looks at its messages. */
     public void chargePages(BodyMemory memory) {
         pageMemory = memory;
     }
 
-    /** The clients of this node can be looked at from now on. */
+    /** Makes this node's client connections visible to the admin API. */
     public void showClients(NodeClients clients) {
         connections.serve(clients);
         keyUse.serve(clients);
         samples.beginPeaks();
     }
 
-    /** Remembers across restarts which keys are in use, until the result is closed. Call it before clients come. */
+    /** Saves across restarts which API keys are in use, until the result is closed. Call it before clients connect. */
     public AutoCloseable keepKeyUse(KeyUseStore store) {
         return keyUse.keepIn(store);
     }
 
-    /** The same for the events of messages. */
+    /** Makes this node's message trace events visible to the admin API. */
     public void showTraces(NodeTraces ofNode) {
         traces.serve(ofNode);
     }
 
-    /** The same for the links that this node runs. */
+    /** Makes the links that this node runs visible to the admin API. */
     public void showLinks(NodeLinks ofNode) {
         new LinkList(lists).serve(ofNode);
     }
 
-    /** The same for the members of the consumer groups that this node coordinates. */
+    /** Makes the members of the consumer groups that this node coordinates visible to the admin API. */
     public void showConsumerGroups(NodeConsumerGroups ofNode) {
         new GroupMemberList(lists).serve(ofNode);
     }
 
-    /** Whether the value of an {@code Authorization} header shows a valid token or key. */
+    /** Returns whether the value of an {@code Authorization} header contains a valid token or API key. */
     public boolean admits(@Nullable String authorization) {
         return access.admits(authorization);
     }
 
-    /** Whether it shows the token of an operator, in any role. */
+    /** Returns whether the value of an {@code Authorization} header contains an operator's token, of any role. */
     public boolean admitsOperator(@Nullable String authorization) {
         return access.admitsOperator(authorization);
     }

@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gates of all tenants of this node; follows the directory.
+ * Implements {@link Admission} with one {@link Gate} for each tenant on this node. It opens a gate at its first use,
+ * updates it when the tenant changes, and passes it the usage that shards and other nodes report.
  *
- * <p><i>Confined to:</i> gates are asked by any thread; changes arrive on the control shard's apply thread.
+ * <p><i>Confined to:</i> any thread may use the gates; changes arrive on the control shard's apply thread.
  */
 public final class AdmissionControl implements Admission {
     private final Directory directory;
@@ -36,7 +37,7 @@ public final class AdmissionControl implements Admission {
     private final UsageReports reports = new UsageReports();
     private volatile Consumer<ShardUsage> onShardUsage = usage -> {};
 
-    /** Without a limit of the heap. */
+    /** Creates an admission without a heap limit. */
     public AdmissionControl(Directory directory, TokenSource source, Meters meters) {
         this(directory, source, meters, HeapAccount.unlimited());
     }
@@ -99,7 +100,7 @@ public final class AdmissionControl implements Admission {
         return gate == null ? Map.of() : gate.quotas().counts();
     }
 
-    /** @param listener given each report of a shard that leads on this node */
+    /** @param listener receives each report of a shard that this node leads */
     void onShardUsage(Consumer<ShardUsage> listener) {
         onShardUsage = listener;
     }
@@ -116,7 +117,7 @@ public final class AdmissionControl implements Admission {
         refresh(reports.expire(nowNs));
     }
 
-    /** What this node counts itself, for the others. */
+    /** Returns each tenant's connections and unacked messages on this node, as a report for the other nodes. */
     NodeUsage counted(String self) {
         List<NodeUsage.Tenant> tenants = new ArrayList<>();
         gates.forEach((tenantId, gate) -> {
@@ -141,27 +142,31 @@ public final class AdmissionControl implements Admission {
         }
     }
 
-    /** What the tenant uses in the whole cluster, as far as this node knows. */
+    /** Returns the tenant's usage in the whole cluster, as last reported to this node. */
     public Usage usage(long tenantId) {
         Gate gate = gates.get(tenantId);
         return gate == null ? Usage.NONE : gate.usage();
     }
 
-    /** Whether clients of that tenant have just waited for a rate because the grid is slow. */
+    /** Returns whether the tenant's clients were just throttled at this limit because Hazelcast is slow. */
     public boolean waitedForGrid(String tenant, String limit) {
         TenantView view = directory.tenant(tenant);
         Gate gate = view == null ? null : gates.get(view.tenantId());
         return gate != null && gate.buckets().waitedForGrid(limit);
     }
 
-    /** The text of an event for that case. @param limit as in "limit operations.perSecond" */
+    /**
+     * Returns the text of the event for throttling by a slow Hazelcast.
+     *
+     * @param limit as in "limit operations.perSecond"
+     */
     public static String slowGridText(String limit) {
         return "Hazelcast is slow or does not respond, so a node grants only its share of the " + limit
                 + ": clients are throttled. Check the nodes' CPU and network, and whether the tenant is also"
                 + " near that limit.";
     }
 
-    /** Takes a change of the directory over. */
+    /** Updates the tenant's gate after a change in the directory, or closes it if the tenant is deleted. */
     public void changed(TenantChange change) {
         gates.computeIfPresent(change.tenantId(), (id, gate) -> {
             TenantView tenant = directory.tenant(id);
@@ -178,7 +183,7 @@ public final class AdmissionControl implements Admission {
         });
     }
 
-    /** The gate of a tenant that is not there (any more). */
+    /** The gate of a tenant that does not exist. */
     private static final TenantGate ABSENT = new TenantGate() {
         private final Verdict refused =
                 new Verdict.Refused(ErrorCode.UNAUTHENTICATED, "", "the tenant does not exist any more", 0);

@@ -6,8 +6,8 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits in force for one tenant and the buckets of those that are rates. Immutable: a change of limits makes
- * another that keeps the buckets.
+ * One tenant's effective limits, with a token bucket for each limit that is a rate. Immutable: a change of the limits
+ * creates another instance, which reuses the buckets.
  */
 record Buckets(
         Limits limits,
@@ -85,7 +85,7 @@ record Buckets(
         return old;
     }
 
-    /** What a publish or delivery rate allows, 0 where it is unlimited. */
+    /** Returns the value of a publish or delivery rate, or 0 if it is unlimited. */
     long perSecond(String limit) {
         Limits.Rate rate = switch (limit) {
             case PUBLISH_MESSAGES -> limits.publishMessages();
@@ -107,7 +107,7 @@ record Buckets(
         return bucket != null && bucket.waitedForGrid();
     }
 
-    /** The end of a refusal's text; empty where the limit itself is the cause. */
+    /** Returns a suffix for a refusal's text if a slow Hazelcast is its cause, and otherwise an empty string. */
     static String cause(@Nullable TokenBucket bucket) {
         return bucket != null && bucket.waitedForGrid()
                 ? " (the grid is slow, so this node grants only its share of the limit)"

@@ -7,14 +7,15 @@ import io.sluice.tenantmanager.spi.TokenSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link PublishDebt} of a {@link Gate}. It is repaid with half of each rate, and with all that a bucket holds
- * beyond half its burst. So it takes the whole rate while nobody else publishes. Nodes share both parts.
+ * Implements the {@link PublishDebt} of a {@link Gate}. Each repayment takes half of the refill from a bucket, or all
+ * tokens beyond half of its burst if that is more. So the debt gets the whole rate while nobody else publishes. Both
+ * amounts are divided by the number of nodes that share the limit.
  */
 final class DebtLedger implements PublishDebt {
     private static final double NS_PER_S = 1e9;
     private static final int SMALL_BATCHES_PER_SECOND = 10;
 
-    /** A payment after a longer time counts as one after this time, since the bucket has not kept its tokens. */
+    /** The longest interval that one repayment covers. The bucket has not kept the tokens of a longer one. */
     private static final double LONGEST_STEP_S = 0.2;
 
     private final TokenSource source;
@@ -35,10 +36,10 @@ final class DebtLedger implements PublishDebt {
         long borrowed;
         long repaid;
 
-        /** The part of a token that is due. */
+        /** The fraction of a token that is due, and is carried over to the next repayment. */
         double carry;
 
-        /** As with a bucket's own debt, a change of its rate leaves at most a second owed. */
+        /** Applies a changed rate. As in a bucket, the debt is then capped at one second of the new rate. */
         void follow(@Nullable Rated changed) {
             Rated before = rated;
             if (changed == null || before == null || !changed.rate().equals(before.rate())) {
@@ -66,7 +67,7 @@ final class DebtLedger implements PublishDebt {
             }
             long level = now.bucket().available();
             long burst = now.rate().burst();
-            // A full bucket loses what comes in.
+            // A full bucket discards its refill, so the debt may take all of it.
             double assured = seconds * now.rate().perSecond() / (level >= burst ? 1 : 2);
             double due = carry + Math.max(assured, level - burst / 2.0) / sharers;
             long tokens = Math.min(borrowed - repaid, (long) due);

@@ -14,15 +14,14 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one tenant's rates and quotas on this node.
+ * Applies one tenant's rate limits and quotas on this node. {@link Quotas} counts the quotas.
  *
- * <p>Rates: producers take tokens in advance, for the credit that they are given ({@link PublishRates}). A publish
- * beyond them takes its tokens even when too few are left. Then the bucket is in debt, and the verdict says for how
- * long. A publish that would leave a debt of more than a second of the rate is refused. In reject mode the tokens must
- * be there, or a full bucket for a batch larger than the burst. If two event loops ask in the same instant both may
- * pass; the next publish then waits for the debt.
+ * <p>A producer reserves tokens in advance, for the credit that it gets; see {@link PublishRates}. A publish beyond
+ * that credit takes its tokens even if too few are left. The bucket is then in debt, and the verdict says for how long.
+ * A publish that would leave a debt of more than one second of the rate is refused.
  *
- * <p>Quotas are counted by {@link Quotas}.
+ * <p>In reject mode, the bucket must have the tokens, or be full if the batch is larger than the burst. Two event loops
+ * that check at the same instant may both pass; the next publish then waits for the debt.
  */
 final class Gate implements TenantGate {
     private final String tenant;
@@ -204,12 +203,12 @@ final class Gate implements TenantGate {
 
     @Override
     public Verdict takePublish(int messages, long bytes, boolean reject) {
-        return takePublish(messages, bytes, reject, false);
+        return takePublish(messages, bytes, reject, /* atomic= */ false);
     }
 
     @Override
     public Verdict takeAtomicPublish(int messages, long bytes, boolean reject) {
-        return takePublish(messages, bytes, reject, true);
+        return takePublish(messages, bytes, reject, /* atomic= */ true);
     }
 
     @Override

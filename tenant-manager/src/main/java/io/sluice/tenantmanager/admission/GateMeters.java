@@ -10,7 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** A tenant's figures of admission. Safe for any thread. */
+/**
+ * One tenant's admission metrics: the refused requests, and the time for which it was throttled. Safe for any thread.
+ */
 final class GateMeters {
     private static final List<LimitName> REFUSING = List.of(
             LimitName.PUBLISH_MESSAGES,
@@ -24,13 +26,16 @@ final class GateMeters {
     private final TenantMeters meters;
     private final AtomicBoolean started = new AtomicBoolean();
     private final Map<String, Counter> refused = new ConcurrentHashMap<>();
-    private final Map<String, HeldBack> heldBack = new ConcurrentHashMap<>();
+    private final Map<String, ThrottledTime> throttled = new ConcurrentHashMap<>();
 
     GateMeters(TenantMeters meters) {
         this.meters = meters;
     }
 
-    /** Makes the series, so that an alarm sees their first increase. Tenants without clients need none. */
+    /**
+     * Creates the series with the value 0, so that an alert sees their first increase. Tenants without clients need
+     * none.
+     */
     void startAtZero() {
         if (started.getAndSet(true)) {
             return;
@@ -52,17 +57,17 @@ final class GateMeters {
         refused.computeIfAbsent(reason, any -> refusals(reason)).add(1);
     }
 
-    /** Counts the part of the wait for a limit that no earlier wait for it covers, so overlapping waits count once. */
+    /** Adds a wait to the throttled time of a limit. Waits that overlap count once. */
     void throttledUntil(String limit, long nowNs, long waitNs) {
-        heldBack.computeIfAbsent(limit, any -> new HeldBack(throttledMs(limit))).until(nowNs, waitNs);
+        throttled.computeIfAbsent(limit, any -> new ThrottledTime(throttledMs(limit))).until(nowNs, waitNs);
     }
 
-    private static final class HeldBack {
+    private static final class ThrottledTime {
         private final Counter ms;
         private final AtomicLong untilNs = new AtomicLong(Long.MIN_VALUE);
         private final AtomicLong unreportedNs = new AtomicLong();
 
-        HeldBack(Counter ms) {
+        ThrottledTime(Counter ms) {
             this.ms = ms;
         }
 

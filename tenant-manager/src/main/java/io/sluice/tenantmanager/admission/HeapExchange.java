@@ -14,28 +14,32 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Tells the other nodes which tenants have no room left in this node's heap. A follower must hold whatever its leader
- * admits, so the leader refuses in its place. It also tells them how crowded this heap is, so that leaders evict idle
- * producers for it. Safe for any thread.
+ * Exchanges reports between nodes about the tenants that have no capacity left in a node's heap. A follower must store
+ * whatever its leader admits, so the leader refuses on its behalf. A report also says by how much the heap is overfull,
+ * so that leaders evict idle producers for it. Safe for any thread.
  */
 public final class HeapExchange implements AutoCloseable {
     private static final String ADDRESS = "limits.heap@";
     private static final long EVERY_MS = 250;
-    /** A report ends after so many rounds, unless it is repeated. */
+    /** A report expires after this number of rounds, unless it is repeated. */
     private static final int LASTING_ROUNDS = 8;
 
     private final Vertx vertx;
     private final String self;
     private final Supplier<List<String>> nodes;
     private final HeapAccount account;
-    private final Map<String, Heard> heard = new HashMap<>();
+    private final Map<String, Received> reports = new HashMap<>();
     private final MessageConsumer<JsonObject> consumer;
     private final long timer;
     private long round;
     private boolean wasFull;
 
-    /** @param full ids of tenants, by the label of a use */
-    private record Heard(JsonObject full, long excessBytes, long round) {}
+    /**
+     * Another node's last report.
+     *
+     * @param full the ids of the tenants without capacity, by the label of a heap use
+     */
+    private record Received(JsonObject full, long excessBytes, long round) {}
 
     /** @param nodes ids of all nodes, this one among them */
     public HeapExchange(Vertx vertx, String self, Supplier<List<String>> nodes, HeapAccount account) {
@@ -49,8 +53,8 @@ public final class HeapExchange implements AutoCloseable {
 
     private synchronized void report() {
         round++;
-        if (heard.values().removeIf(each -> round - each.round > LASTING_ROUNDS)) {
-            inform();
+        if (reports.values().removeIf(each -> round - each.round > LASTING_ROUNDS)) {
+            updateAccount();
         }
         JsonObject full = fullHere();
         long excessBytes = account.ownExcessBytes();
@@ -74,7 +78,7 @@ public final class HeapExchange implements AutoCloseable {
         List<Long> large = account.tenants().stream()
                 .filter(id -> account.heldBytes(id) > shareBytes)
                 .toList();
-        // A client that finds no room here can go to another node.
+        // These uses are not reported, because a client that is refused here can go to another node.
         for (HeapUse use : EnumSet.complementOf(EnumSet.of(HeapUse.CLIENTS, HeapUse.BUFFERS, HeapUse.MEMORY_GROUPS))) {
             List<Long> ids =
                     large.stream().filter(id -> account.roomBytes(id, use) < 0).toList();
@@ -86,15 +90,15 @@ public final class HeapExchange implements AutoCloseable {
     }
 
     private synchronized void received(JsonObject report) {
-        heard.put(
+        reports.put(
                 report.getString("node"),
-                new Heard(report.getJsonObject("full"), report.getLong("excessBytes", 0L), round));
-        inform();
+                new Received(report.getJsonObject("full"), report.getLong("excessBytes", 0L), round));
+        updateAccount();
     }
 
-    private void inform() {
+    private void updateAccount() {
         Map<Long, Set<HeapUse>> uses = new HashMap<>();
-        for (Heard each : heard.values()) {
+        for (Received each : reports.values()) {
             for (HeapUse use : HeapUse.values()) {
                 for (Object id : each.full.getJsonArray(use.label(), new JsonArray())) {
                     uses.computeIfAbsent(((Number) id).longValue(), any -> EnumSet.noneOf(HeapUse.class))
@@ -104,7 +108,7 @@ public final class HeapExchange implements AutoCloseable {
         }
         account.fullElsewhere(uses);
         account.excessElsewhere(
-                heard.values().stream().mapToLong(Heard::excessBytes).max().orElse(0));
+                reports.values().stream().mapToLong(Received::excessBytes).max().orElse(0));
     }
 
     @Override

@@ -11,9 +11,9 @@ import io.sluice.tenantmanager.spi.TokenSource;
 import java.time.Duration;
 
 /**
- * Buckets in this node's memory, by Bucket4j: each node grants the whole rate.
+ * Provides Bucket4j token buckets in this node's memory. Each node that uses them grants the whole rate.
  *
- * <p>A bucket has a lock, since a lock-free one copies its state for each call.
+ * <p>The buckets are synchronized, because Bucket4j's lock-free bucket copies its state for each call.
  */
 public final class LocalTokenSource implements TokenSource {
     private final TimeMeter clock;
@@ -22,7 +22,7 @@ public final class LocalTokenSource implements TokenSource {
         this(TimeMeter.SYSTEM_NANOTIME);
     }
 
-    /** @param clock what the rates are measured by */
+    /** @param clock the clock by which the buckets are refilled */
     public LocalTokenSource(TimeMeter clock) {
         this.clock = clock;
     }
@@ -50,7 +50,7 @@ public final class LocalTokenSource implements TokenSource {
                     .build();
         }
 
-        /** The same id in each configuration, so that a replaced one takes over what is left. */
+        /** Uses the same id in each configuration, so that Bucket4j carries the remaining tokens over to a new one. */
         private static Bandwidth bandwidth(Limits.Rate rate) {
             return Bandwidth.builder()
                     .capacity(rate.burst())

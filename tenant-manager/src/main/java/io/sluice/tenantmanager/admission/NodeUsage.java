@@ -2,7 +2,9 @@ package io.sluice.tenantmanager.admission;
 
 import java.util.List;
 
-/** What one node counts of its tenants itself; who uses nothing there is not listed. Immutable. */
+/**
+ * One node's report of each tenant's connections and unacked messages there. It omits tenants without any. Immutable.
+ */
 record NodeUsage(String node, List<Tenant> tenants) {
     NodeUsage {
         tenants = List.copyOf(tenants);

@@ -6,27 +6,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges requests to the control shard to their tenant, and bounds how many of them are open at once: all tenants
- * share what serves them. Safe for any thread.
+ * Charges a tenant's requests to the control shard to its operations rate, and limits how many of them are open at
+ * once, because all tenants share the control shard. Safe for any thread.
  */
 public final class OpenOperations {
     private static final int MAX_AT_ONCE = 8;
 
     private final AdmissionControl admission;
 
-    /** Requests that are not answered yet, by tenant; no entry for none. */
+    /** The number of open requests, by tenant id. A tenant without any has no entry. */
     private final ConcurrentHashMap<Long, Integer> open = new ConcurrentHashMap<>();
 
     public OpenOperations(AdmissionControl admission) {
         this.admission = admission;
     }
 
-    /** Takes one for a request that is answered at once. */
+    /** Charges one operation, for a request that completes at once. */
     public Verdict take(long tenantId) {
         return admission.gate(tenantId).takeOperations(1);
     }
 
-    /** Takes one; why the tenant has to wait, or null. Then {@link #close} must follow. */
+    /**
+     * Charges one operation and counts the request as open. Returns a refusal, or null; after null, the caller must
+     * call {@link #close}.
+     */
     public Verdict.@Nullable Refused open(long tenantId) {
         if (take(tenantId) instanceof Verdict.Refused refused) {
             return refused;

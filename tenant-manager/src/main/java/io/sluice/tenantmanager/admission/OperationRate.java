@@ -8,30 +8,30 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One tenant's rate of operations on this node.
+ * Applies one tenant's rate limit for operations on this node.
  *
- * <p>Those that are refused together are told to come back one after the other: told the same time, all but the first
- * would be refused again. Safe for any thread.
+ * <p>Requests that are refused together get staggered retry times. With the same time, all but the first would be
+ * refused again. Safe for any thread.
  */
 final class OperationRate {
     static final String LIMIT = "operations.perSecond";
-    /** Longest wait that is told: tokens of clients that do not come back must not delay others without end. */
-    private static final long MAX_NS = 10_000_000_000L;
+    /** The longest retry time. Slots of clients that never retry must not delay other clients without end. */
+    private static final long MAX_RETRY_NS = 10_000_000_000L;
 
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final String tenant;
     private final TokenSource source;
-    /** When the last one that was refused has been told to come. */
-    private final AtomicLong toldNs;
+    /** The retry time that the last refused request was given. */
+    private final AtomicLong lastRetryAtNs;
 
     OperationRate(String tenant, TokenSource source) {
         this.tenant = tenant;
         this.source = source;
-        this.toldNs = new AtomicLong(source.nowNs());
+        this.lastRetryAtNs = new AtomicLong(source.nowNs());
     }
 
-    /** Takes the tokens, or none and refuses. */
+    /** Takes the tokens, or takes none and returns a refusal. */
     Verdict take(Buckets buckets, int count) {
         TokenBucket bucket = buckets.operations();
         Limits.Rate rate = buckets.limits().operations();
@@ -46,7 +46,7 @@ final class OperationRate {
         long nowNs = source.nowNs();
         long eachNs = count * SECOND_NS / rate.perSecond();
         long atNs =
-                toldNs.updateAndGet(last -> Math.min(nowNs + MAX_NS, Math.max(last, nowNs + waitNs - eachNs) + eachNs));
+                lastRetryAtNs.updateAndGet(last -> Math.min(nowNs + MAX_RETRY_NS, Math.max(last, nowNs + waitNs - eachNs) + eachNs));
         long waitMs = Math.max(1, (atNs - nowNs + 999_999) / 1_000_000);
         return new Verdict.Refused(
                 ErrorCode.THROTTLED,
@@ -56,7 +56,10 @@ final class OperationRate {
                 waitMs);
     }
 
-    /** Takes the tokens of what happened already, into debt if need be, of a second's worth at most. */
+    /**
+     * Takes tokens for work that is already done, even into debt. It takes none once the debt is one second of the
+     * rate.
+     */
     Verdict charge(Buckets buckets, int count) {
         TokenBucket bucket = buckets.operations();
         Limits.Rate rate = buckets.limits().operations();

@@ -8,19 +8,19 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publish rates of one tenant: how many tokens a producer may hold ahead, and when a publish without tokens is
- * refused.
+ * One tenant's publish rates, for messages and for bytes. It decides how many tokens a producer may reserve in advance,
+ * and when a publish without reserved tokens is refused.
  *
- * <p>The bound of debt: a publish may leave at most one second of the rate owed. One message alone may exceed that,
- * while less than a second is owed, and so may an atomic publish that would never fit. Safe for any thread.
+ * <p>A publish may leave a debt of at most one second of the rate. While the debt is below that, a single message may
+ * exceed it, and so may an atomic publish that would never fit. Safe for any thread.
  */
 record PublishRates(
         String tenant, @Nullable Rated messages, @Nullable Rated bytes) {
-    /** A producer that can't get enough holds what comes in in this part of a second … */
-    private static final int SHORT = 50;
-    /** … and less when others wait: so much for all of them. */
-    private static final int ROUND = 10;
-    /** While tokens are plenty, one producer takes this part of them. */
+    /** While tokens are scarce, one producer reserves at most the rate divided by this number. */
+    private static final int PRODUCER_RATE_DIVISOR = 50;
+    /** While tokens are scarce, all waiting producers together reserve the rate divided by this number. */
+    private static final int WAITERS_RATE_DIVISOR = 10;
+    /** While tokens are plentiful, one producer reserves the spare tokens divided by this number. */
     private static final int PART_OF_SPARE = 4;
 
     private static final double NS_PER_S = 1e9;
@@ -43,7 +43,7 @@ record PublishRates(
         return messages != null || bytes != null;
     }
 
-    /** Whether a token of each limit is there; if not, the limit that takes longest. */
+    /** Returns null if both buckets have a token. Otherwise returns the wait for the limit that takes longest. */
     Verdict.@Nullable Paced debt() {
         long messageWaitNs = messages == null ? 0 : messages.bucket.waitNs(1);
         long byteWaitNs = bytes == null ? 0 : bytes.bucket.waitNs(1);
@@ -90,12 +90,12 @@ record PublishRates(
 
     private static long share(Rated rated, long tokensEach, int othersWaiting, ToLongFunction<TokenBucket> plenty) {
         long perSecond = rated.rate.perSecond();
-        long even = Math.min(perSecond / SHORT, perSecond / ROUND / (othersWaiting + 1));
+        long even = Math.min(perSecond / PRODUCER_RATE_DIVISOR, perSecond / WAITERS_RATE_DIVISOR / (othersWaiting + 1));
         long spare = plenty.applyAsLong(rated.bucket) / PART_OF_SPARE;
         return Math.max(1, Math.min(Integer.MAX_VALUE - 1, Math.max(even, spare) / tokensEach));
     }
 
-    /** The refusal of a publish that would leave too much debt, or null. Takes nothing. */
+    /** Returns the refusal of a publish that would leave too much debt, or null. Takes no tokens. */
     Verdict.@Nullable Refused tooDeep(int count, long byteCount, boolean atomic) {
         boolean asOne = count == 1 || (atomic && (neverFits(messages, count) || neverFits(bytes, byteCount)));
         long messageWaitNs = messages == null ? 0 : waitNs(messages, count, asOne);
@@ -128,7 +128,9 @@ record PublishRates(
         return rated.rate.burst() + rated.rate.perSecond();
     }
 
-    /** ns until the publish fits; of more than ever fit: until the bucket is full. */
+    /**
+     * Returns the nanoseconds until the publish fits. If it can never fit, returns the time until the bucket is full.
+     */
     private static long waitNs(Rated rated, long tokens, boolean asOne) {
         long perSecond = rated.rate.perSecond();
         long level = rated.bucket.available();

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * for any thread.
  */
 final class Quotas {
-    /** A report of the shards covers what was sent this long ago. */
+    /** A report of the shards includes the messages that were sent at least this long ago. */
     private static final long REPORT_AGE_NS = 3_000_000_000L;
 
     /** It is short, because adapters put the whole refusal into an event of at most 300 characters. */
@@ -115,12 +115,15 @@ final class Quotas {
             return refuse("storageBytes", max, stored, STORAGE_REMEDY);
         }
         rules.observe(LimitName.MESSAGE_BYTES, largestBytes);
-        // Without a largest message, the caller only asks whether there is room.
+        // Without a largest message, the caller only checks for capacity and stores nothing.
         rules.observe(LimitName.STORAGE_BYTES, bytes > 0 && largestBytes > 0 ? stored + bytes : 0);
         return Verdict.ADMITTED;
     }
 
-    /** They free storage only later, and not if their keys are new. So their margin is bounded. */
+    /**
+     * Returns whether tombstones fit into the quota plus a quarter. The margin is limited, because tombstones free
+     * storage only later, and free none if their message keys are new.
+     */
     boolean hasRoomForTombstones(Limits limits, long bytes) {
         long max = limits.storageBytes();
         return max < 0 || reported.storageBytes() + bytes - max <= max / 4;
@@ -147,14 +150,15 @@ final class Quotas {
         return granted;
     }
 
-    /** Also counts the messages of pull receives, and those that wait in gateways. */
+    /** Returns the tenant's checked-out messages, including those of pull receives and those that wait in gateways. */
     long checkedOut() {
         return Math.max(inFlight(), reported.unackedMessages());
     }
 
     /**
-     * A shard also takes back messages that no client settles, as after an ack timeout. Gateways do not learn of that,
-     * so their count is capped by the last report plus what was sent lately.
+     * Estimates the unacked messages of consumers. A shard also requeues messages that no client settles, for example
+     * after an ack timeout, and gateways are not notified. So the gateways' count is capped at the shards' last report
+     * plus the recently sent messages.
      */
     private synchronized long inFlight() {
         long atNs = nowNs.getAsLong();

@@ -8,10 +8,12 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link RuleGate} over a bucket of the same source as the tenant's own rates. Safe for any thread. */
+/** Implements a {@link RuleGate} with a bucket from the same source as the tenant's own rates. Safe for any thread. */
 final class RuleBucket implements RuleGate {
     private static final int STEPS_PER_SECOND = 20;
-    /** Other event loops and nodes see the same spare tokens. */
+    /**
+     * One step takes the spare tokens divided by this number, because other event loops and nodes see the same tokens.
+     */
     private static final int PART_OF_SPARE = 4;
 
     private final ScopedLimit rule;

@@ -9,14 +9,14 @@ import io.sluice.tenantmanager.api.ScopedLimit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Reports that one rule is exceeded: as a metric, and at most once a second as an event. Safe for any thread. */
+/** Reports that one limit rule is exceeded: in a metric, and at most once a second as an event. Safe for any thread. */
 final class RuleReport {
     private static final long SECOND_NS = 1_000_000_000L;
 
     private final ScopedLimit rule;
     private final Sink sink;
     private final Counter counter;
-    private final AtomicLong toldNs;
+    private final AtomicLong lastEventNs;
 
     /** Where the reports of a tenant go. */
     record Sink(String tenant, TenantMeters meters, Events events, LongSupplier nowNs) {}
@@ -24,12 +24,12 @@ final class RuleReport {
     RuleReport(ScopedLimit rule, Sink sink) {
         this.rule = rule;
         this.sink = sink;
-        // Without the name: tenants choose those, and series stay.
+        // The label omits the scope's name, because tenants choose those names and series are never removed.
         String[] tags = {"limit", rule.limit(), "scope", rule.scope().replaceFirst(":.*", "")};
         this.counter = rule.observe()
                 ? sink.meters.counter("sluice.limit.observed", "What exceeded an observed limit", tags)
                 : sink.meters.counter("sluice.limit.enforced", "Pauses and refusals by a limit below the tenant");
-        this.toldNs = new AtomicLong(sink.nowNs.getAsLong() - SECOND_NS);
+        this.lastEventNs = new AtomicLong(sink.nowNs.getAsLong() - SECOND_NS);
     }
 
     ScopedLimit rule() {
@@ -40,12 +40,12 @@ final class RuleReport {
         exceeded(count, false);
     }
 
-    /** @param waitedForGrid whether the cause is a slow grid */
+    /** @param waitedForGrid whether a slow Hazelcast is the cause */
     void exceeded(long count, boolean waitedForGrid) {
         counter.add(count);
         long nowNs = sink.nowNs.getAsLong();
-        long lastNs = toldNs.get();
-        if (nowNs - lastNs >= SECOND_NS && toldNs.compareAndSet(lastNs, nowNs)) {
+        long lastNs = lastEventNs.get();
+        if (nowNs - lastNs >= SECOND_NS && lastEventNs.compareAndSet(lastNs, nowNs)) {
             Event.Kind kind = rule.observe() ? Event.Kind.LIMIT_OBSERVED : Event.Kind.RATE_REACHED;
             sink.events.happened(kind, sink.tenant, rule.scope() + " " + rule.limit(), text(waitedForGrid), 1);
         }

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ScopedLimit}s of one tenant on this node. A rate keeps its bucket when its value changes.
+ * The effective limit rules of one tenant on this node: a token bucket for each rule that is a rate, and a report for
+ * each observed quota. A rate keeps its bucket when its value changes.
  *
  * <p>Safe for any thread.
  */
@@ -99,7 +100,11 @@ final class RulesInForce {
                 .collect(Collectors.groupingBy(gate -> gate.rule().scope())));
     }
 
-    /** @param used of a quota, with the request that has just passed */
+    /**
+     * Reports each observed rule for this quota that is exceeded.
+     *
+     * @param used the usage, including the request that was just admitted
+     */
     void observe(LimitName quota, long used) {
         List<RuleReport> observed = quotas;
         for (int i = 0; i < observed.size(); i++) {

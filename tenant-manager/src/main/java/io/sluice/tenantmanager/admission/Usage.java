@@ -3,8 +3,9 @@ package io.sluice.tenantmanager.admission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a tenant uses of its limits in the whole cluster, other nodes as they reported last; storage and unacked as the
- * shards reported them last. Tokens left are null where no limit is set and negative while there is a debt.
+ * A tenant's usage of its limits in the whole cluster, from this node's counts and the last reports of shards and other
+ * nodes. Each {@code …Left} is the tokens in a rate's bucket: null if the rate is unlimited, and negative while there
+ * is a debt.
  */
 public record Usage(
         long connections,
@@ -17,5 +18,5 @@ public record Usage(
         @Nullable Long deliverBytesLeft,
         @Nullable Long operationsLeft) {
     /** Nothing used. */
-    public static final Usage NONE = new Usage(0, 0, 0, 0, null, null, null, null, null);
+    public static final Usage NONE = new Usage(/* connections= */ 0, /* storageBytes= */ 0, /* unackedMessages= */ 0, /* reservedUnacked= */ 0, null, null, null, null, null);
 }

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reports between nodes, big-endian: {@code u8 version, u8 kind}, then of a shard {@code u32 shard, u32 count}, of a
- * node {@code u16 length, name, u32 count}; then per tenant {@code u64 id} and two {@code u64} figures.
- * If any tenant of a shard has {@link TenantCounts}, those of all follow. Releases before format 4 ignore them.
+ * Encodes and decodes the usage reports that nodes exchange. All numbers are big-endian.
+ *
+ * <p>A report begins with {@code u8 version, u8 kind}. A shard's report continues with {@code u32 shard, u32 count},
+ * and a node's with {@code u16 length, name, u32 count}. Each tenant then has a {@code u64 id} and two {@code u64}
+ * values. If any tenant of a shard has {@link TenantCounts}, the counts of all tenants follow; releases before format
+ * version 4 ignore them.
  */
 final class UsageCodec {
     static final byte VERSION = 1;

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges usage reports between nodes, so that quotas are judged by the use in the whole cluster.
+ * Exchanges usage reports between nodes, so that quotas apply to the usage in the whole cluster.
  *
- * <p>Each node sends once a second what its gateway counts, and what the shards that it leads hold. The next report
- * replaces a lost one. A node whose tenants use nothing sends nothing. Safe for any thread.
+ * <p>Once a second, each node sends its gateway's counts and the usage of the shards that it leads. The next report
+ * replaces a lost one. A node sends no gateway counts while all of them are 0. Safe for any thread.
  */
 public final class UsageExchange implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsageExchange.class);

@@ -16,7 +16,7 @@ import java.util.Set;
  * the tenants whose usage may have changed. Safe for any thread.
  */
 final class UsageReports {
-    /** After three lost reports. */
+    /** A node's report expires once three further reports are missing. */
     private static final long EXPIRY_NS = 3_500_000_000L;
 
     private final Map<Integer, Map<Long, ShardUsage.Tenant>> shards = new HashMap<>();

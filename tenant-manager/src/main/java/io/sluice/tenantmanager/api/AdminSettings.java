@@ -3,13 +3,13 @@ package io.sluice.tenantmanager.api;
 import java.util.List;
 
 /**
- * Settings of the admin interface.
+ * The settings of the admin API.
  *
  * @param tokens the admin tokens, which may change while the node runs
- * @param maxBodyBytes largest request body
- * @param clientSecret of the console at the sign-in provider, or empty
- * @param providerCa PEM file with further authorities of identity providers, or empty
- * @param secretBesideData whether this node's data folder holds the cluster's secret
+ * @param maxBodyBytes the maximum size of a request body
+ * @param clientSecret the console's client secret at the sign-in provider, or empty
+ * @param providerCa a PEM file with additional certificate authorities for identity providers, or empty
+ * @param secretBesideData whether the cluster's secret is stored in this node's data directory
  */
 public record AdminSettings(
         AdminTokens tokens, int maxBodyBytes, String clientSecret, String providerCa, boolean secretBesideData) {

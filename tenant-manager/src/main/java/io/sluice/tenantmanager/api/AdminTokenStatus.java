@@ -3,21 +3,21 @@ package io.sluice.tenantmanager.api;
 import java.util.List;
 
 /**
- * What a node tells of its admin tokens. It reveals none of them. Immutable.
+ * A node's report of which admin tokens it accepts, and when each was used. It contains only fingerprints. Immutable.
  *
- * @param tokens in the order of their file
- * @param problem why the node does not follow that file now, or empty
+ * @param tokens in the order of the token file
+ * @param problem why the node could not load the current token file, or empty
  */
 public record AdminTokenStatus(List<Token> tokens, String problem) {
     public static final long NEVER = 0;
 
-    /** Of a node that has not told, such as one of format 5. */
+    /** The status of a node that has sent no report, such as a node of format version 5. */
     public static final AdminTokenStatus UNKNOWN = new AdminTokenStatus(List.of(), "");
 
     /**
      * @param fingerprint the same for the same token on all nodes of a cluster
-     * @param sinceMs when the node started, or later found the token
-     * @param lastUsedMs since then, or {@link #NEVER}
+     * @param sinceMs when the node started, or when it later loaded the token
+     * @param lastUsedMs when the token was last used on the node, or {@link #NEVER}
      */
     public record Token(String fingerprint, long sinceMs, long lastUsedMs) {}
 

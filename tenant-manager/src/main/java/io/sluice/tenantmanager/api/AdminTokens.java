@@ -10,10 +10,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin tokens that this node accepts, and their use. Nothing else compares a token with them.
+ * Checks admin tokens against those that this node accepts, and records when each was last used. No other class
+ * compares admin tokens.
  *
- * <p><em>Invariants:</em> there is at least one, and none is blank. No request outlasts the token that it showed. The
- * time of a comparison does not depend on how much of a token is right. Safe for any thread.
+ * <p><em>Invariants:</em> there is at least one token, and none is blank. Removing a token aborts the requests that use
+ * it. The duration of a comparison does not depend on how much of a token is right. Safe for any thread.
  */
 public final class AdminTokens {
     private final LongSupplier nowMs;
@@ -42,7 +43,10 @@ public final class AdminTokens {
         replace(tokens);
     }
 
-    /** Accepts exactly these from now on, and aborts the requests of others. A token that stays keeps its times. */
+    /**
+     * Replaces the accepted tokens, and aborts the requests of each removed one. A token that stays keeps its
+     * timestamps.
+     */
     public void replace(List<String> tokens) {
         if (tokens.isEmpty() || tokens.stream().anyMatch(String::isBlank)) {
             throw new IllegalArgumentException("the admin token must not be empty");
@@ -62,7 +66,7 @@ public final class AdminTokens {
         return kept == null ? new Accepted(token, nowMs.getAsLong()) : kept;
     }
 
-    /** Notes why the tokens could not be replaced, until they are. */
+    /** Records why the tokens could not be replaced. The next {@link #replace} clears the reason. */
     public synchronized void keepBecause(String why) {
         problem = why;
     }
@@ -84,10 +88,10 @@ public final class AdminTokens {
     }
 
     /**
-     * Keeps the token in use for the time of a request.
+     * Registers a running request, so that the token counts as in use until the request ends.
      *
-     * @param abort is run, on any thread, if the token is removed meanwhile or has just been removed
-     * @return what to run when the request has ended
+     * @param abort is run, on any thread, if the token is removed during the request or has just been removed
+     * @return the action that the caller must run when the request has ended
      */
     public Runnable hold(String given, Runnable abort) {
         synchronized (this) {
@@ -115,7 +119,11 @@ public final class AdminTokens {
         return found;
     }
 
-    /** @param keys make the fingerprints, so that nobody can test guesses of a token against them */
+    /**
+     * Returns the fingerprint and the timestamps of each token.
+     *
+     * @param keys key the fingerprints, so that nobody can test guesses of a token against them
+     */
     public synchronized AdminTokenStatus status(ClusterKeys keys) {
         return new AdminTokenStatus(
                 accepted.stream()

@@ -6,33 +6,45 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Decides on this node, from local memory, what a tenant may do now. Never blocks; safe for any thread. */
+/**
+ * Applies the rate limits and quotas of tenants on this node. Every decision uses local memory only, so no method
+ * blocks. Safe for any thread.
+ */
 public interface Admission {
-    /** The tenant's gate; the same object as long as the tenant exists. Limits may change under it at any time. */
+    /**
+     * Returns the tenant's gate, which is the same object as long as the tenant exists. Its limits may change at any
+     * time.
+     */
     TenantGate gate(long tenantId);
 
     /**
-     * Told about once a second by the queue groups, for each shard that leads on this node: replaces what was known of
-     * that shard.
+     * Replaces the known usage of one shard. The queue groups call it about once a second for each shard that this node
+     * leads.
      */
     void reportUsage(ShardUsage usage);
 
-    /** What the leaders last reported of the tenant, by shard. */
+    /** Returns the tenant's counts from the last report of each shard's leader, by shard. */
     default Map<Integer, TenantCounts> reportedCounts(long tenantId) {
         return Map.of();
     }
 
-    /** What tenants hold of this node's heap; always the same object. */
+    /** Returns the account of the heap that tenants use on this node. It is always the same object. */
     HeapAccount heap();
 
-    /** One tenant's limits, with what is used of them in the whole cluster, as far as this node knows. */
+    /**
+     * Checks and charges one tenant's requests against its rate limits and quotas. Usage is that of the whole cluster,
+     * as last reported to this node.
+     *
+     * <p>Each rate is a token bucket. A bucket is <em>in debt</em> when more tokens were taken than it had. The tenant
+     * is then throttled until the refill has repaid the debt.
+     */
     interface TenantGate {
-        /** Takes a connection; {@link #disconnected} gives it back. */
+        /** Counts a new connection, or refuses it. Call {@link #disconnected} when an admitted connection ends. */
         Verdict connect();
 
         void disconnected();
 
-        /** As {@link #connect}, for a connection that the node opens for itself. It takes nothing of the quota. */
+        /** Like {@link #connect}, for a connection that the node opens itself. It does not count towards the quota. */
         default Verdict enter() {
             return Verdict.ADMITTED;
         }
@@ -43,8 +55,10 @@ public interface Admission {
         }
 
         /**
-         * Quotas only (message size, storage, suspension): must a publish be refused whatever the rate?
-         * {@code largestBytes} is the largest message. With 0 {@code bytes}, the storage quota does not apply.
+         * Checks a publish against the message size, the storage quota and suspension, but not against rates.
+         *
+         * @param bytes the size of all messages; with 0, the storage quota does not apply
+         * @param largestBytes the size of the largest message
          */
         Verdict checkPublish(int messages, long bytes, int largestBytes);
 
@@ -61,134 +75,150 @@ public interface Admission {
             return false;
         }
 
-        /** Whether the tenant's limits say that publishes over a rate are rejected, not paced. */
+        /** Returns whether the tenant's publishes are rejected, instead of throttled, when they exceed a rate. */
         boolean rejectsOverRate();
 
         /**
-         * For how many messages one producer may hold tokens now; at least 1, {@link Integer#MAX_VALUE} where no rate
-         * limits publishing, or what is over it is rejected.
+         * Returns the number of messages for which one producer may reserve tokens now. It is at least 1. It is
+         * {@link Integer#MAX_VALUE} if publishing has no rate limit, or if publishes over the rate are rejected.
          *
-         * @param bytesEach expected size of a message
-         * @param othersWaiting producers that wait for tokens, too
+         * @param bytesEach the expected size of a message
+         * @param othersWaiting the number of other producers that wait for tokens
          */
         int publishShare(long bytesEach, int othersWaiting);
 
         /**
-         * The same for a producer that has used up its credit. It gets as much as on a node alone, also of tokens that
-         * this node has yet to lease: a smaller credit for each round trip would keep a slow client below its rate.
+         * Like {@link #publishShare}, for a producer that has used up its credit. The share is as large as on a single
+         * node, so it includes tokens that this node has yet to lease. A smaller credit for each round trip would keep
+         * a slow client below its rate.
          */
         default int starvedPublishShare(long bytesEach, int othersWaiting) {
             return publishShare(bytesEach, othersWaiting);
         }
 
         /**
-         * Takes tokens for messages to come. A tenant in debt gets none: then the verdict is {@code Paced}, nothing was
-         * taken, and asking again is worth while after the wait. Otherwise all are taken, into debt if need be, which
-         * the next one to ask has to wait for.
+         * Reserves tokens for messages that a producer has yet to send. If a bucket is empty or in debt, it takes
+         * nothing and returns {@code Paced} with the time after which to retry. Otherwise it takes all tokens, even if
+         * that causes a debt, for which the next caller waits.
          */
         Verdict reservePublish(int messages, long bytes);
 
-        /** Returns what was reserved and not used. */
+        /** Puts reserved tokens that were not used back into the buckets. */
         void returnPublish(int messages, long bytes);
 
         /**
-         * Takes the tokens of a publish that has none reserved, going into debt if need be, and answers how long the
-         * tenant must pause before its next one. One that would leave more than a second of the rate owed is refused
-         * {@code THROTTLED} with the wait (but for a single message while less than that is owed), and takes nothing.
-         * With {@code reject} (or the tenant's own setting) it is refused whenever tokens are short.
+         * Takes the tokens for a publish that has none reserved. If that causes a debt, the verdict says how long the
+         * tenant must pause before its next publish.
+         *
+         * <p>A publish that would leave a debt of more than one second of the rate is refused as {@code THROTTLED}, and
+         * takes nothing. A single message is exempt while the debt is below one second. With {@code reject}, or if the
+         * tenant's limits say so, a publish is refused whenever tokens are missing.
          */
         Verdict takePublish(int messages, long bytes, boolean reject);
 
-        /** The same for messages that cannot be split. If they can never fit, they pass as a single message does. */
+        /**
+         * Like {@link #takePublish}, for a batch that cannot be split. A batch that can never fit is treated like a
+         * single message.
+         */
         default Verdict takeAtomicPublish(int messages, long bytes, boolean reject) {
             return takePublish(messages, bytes, reject);
         }
 
         /**
-         * Asks the cluster's buckets before a publish that is refused if tokens are short. A caller that cannot wait
-         * is judged by what this node has last heard, which may let too much pass until the answer has come.
+         * Requests tokens from the cluster's buckets, before a publish that would be refused if tokens are missing. A
+         * caller that cannot wait may skip this. It is then judged by this node's last estimate, which may admit too
+         * much.
          *
-         * @param moreMessages with {@code moreBytes}, what waits behind this publish
-         * @return null if it can be judged now. Else it completes, on any thread, when to call this again
+         * @param moreMessages with {@code moreBytes}, the publishes that are queued behind this one
+         * @return null if the publish can be judged now. Otherwise a stage that completes, on any thread, when the
+         *     caller should call this method again
          */
         default @Nullable CompletionStage<Void> inquirePublish(
                 int messages, long bytes, long moreMessages, long moreBytes) {
             return null;
         }
 
-        /** The same before {@link #takeOperations}. */
+        /** Like {@link #inquirePublish}, before {@link #takeOperations}. */
         default @Nullable CompletionStage<Void> inquireOperations(int count, long moreCount) {
             return null;
         }
 
         /**
-         * Whether half a second of a publish rate is owed. At a whole second, even publishes with credit are refused.
+         * Returns whether the debt exceeds half a second of a publish rate. At a whole second, even publishes with
+         * credit are refused.
          */
         default boolean nearsPublishRefusal() {
             return false;
         }
 
-        /** Always the same object. */
+        /** Returns the tenant's debt for batches that were stored ahead of its rates. It is always the same object. */
         default PublishDebt publishDebt() {
             return PublishDebt.NONE;
         }
 
-        /** Publish rates that the caller must apply beside the tenant's own. */
+        /**
+         * Returns the gates of the limit rules for publishing. The caller must apply them in addition to the tenant's
+         * rates.
+         */
         default RuleGates publishRules() {
             return RuleGates.NONE;
         }
 
-        /** The same for deliveries. */
+        /** Like {@link #publishRules}, for deliveries. */
         default RuleGates deliverRules() {
             return RuleGates.NONE;
         }
 
-        /** Takes the tokens of a delivery, going into debt; the answer's wait is how long to hold the next one back. */
+        /**
+         * Takes the tokens for a delivery, even if that causes a debt. The verdict says how long to delay the next
+         * delivery.
+         */
         Verdict takeDeliver(int messages, long bytes);
 
         /**
-         * Takes operations: work that no other rate covers. Refused {@code THROTTLED} with the wait when there are too
-         * few left; then none is taken.
+         * Takes tokens for operations, which are work that no other rate covers. If too few are left, it takes none and
+         * refuses as {@code THROTTLED}, with the time after which to retry.
          */
         Verdict takeOperations(int count);
 
         /**
-         * Takes operations for what cannot be refused any more, going into debt; the answer's wait is how long to hold
-         * back what can wait.
+         * Takes tokens for operations that can no longer be refused, even if that causes a debt. The verdict says how
+         * long to delay the tenant's further work.
          */
         Verdict chargeOperations(int count);
 
-        /** Refuses a prefetch that the whole quota of unacked messages could not hold. Takes nothing. */
+        /** Refuses a prefetch that is larger than the whole quota of unacked messages. It charges nothing. */
         Verdict checkPrefetch(int prefetchCount);
 
         /**
-         * Charges messages that a consumer is about to be sent; {@link #releaseUnacked} gives them back.
+         * Charges messages that are about to be sent to a consumer to the quota of unacked messages.
+         * {@link #releaseUnacked} ends the charge.
          *
-         * @param minCount are granted also beyond the quota
-         * @param spareCount of the quota must stay free
-         * @return how many are granted
+         * @param minCount the number of messages that are granted even beyond the quota
+         * @param spareCount the part of the quota that must stay free
+         * @return the number of messages that are granted
          */
         default int takeUnacked(int count, int minCount, long spareCount) {
             return count;
         }
 
-        /** How many more messages the shards may give out; not positive if the quota is used up. */
+        /** Returns how many more messages the shards may deliver. It is not positive if the quota is used up. */
         default long unackedRoom() {
             return Integer.MAX_VALUE;
         }
 
-        /** Counts a consumer that begins to wait for that quota. */
+        /** Counts, in the metrics, a consumer that begins to wait for the quota of unacked messages. */
         default void awaitsUnacked() {}
 
         void releaseUnacked(int count);
 
         /**
-         * Whether pull receives may get messages: by the unacked messages that the shards reported last, since no node
-         * reserves any for them.
+         * Checks whether a pull receive may get messages. It uses the unacked messages that the shards last reported,
+         * because no node charges the messages of pull receives.
          */
         Verdict checkUnacked();
 
-        /** How many messages a pull receive may take, by the same report; at least 1. */
+        /** Returns how many messages a pull receive may take, by the shards' last reports. It is at least 1. */
         default long pullRoom() {
             return Long.MAX_VALUE;
         }

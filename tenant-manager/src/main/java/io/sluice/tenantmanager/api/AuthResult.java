@@ -7,21 +7,24 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of authentication. */
 public sealed interface AuthResult {
     /**
-     * @param secretId which of the key's secrets was shown
-     * @param keySeed known to nodes only: the same for each secret of the key, another one for any other key
-     * @param external null for a key
+     * A successful login.
+     *
+     * @param secretId identifies the secret of the API key that the client presented
+     * @param keySeed a value that only nodes have. It is the same for all secrets of one API key, and differs between
+     *     keys
+     * @param external the validity of a login by JWT or certificate; null for an API key
      */
     record Granted(
             Principal principal,
             long secretId,
             String keySeed,
             @Nullable External external) implements AuthResult {
-        /** For a key. */
+        /** Creates the result for an API key. */
         public Granted(Principal principal, long secretId, String keySeed) {
             this(principal, secretId, keySeed, null);
         }
 
-        /** What a connection holds for this login beyond what it holds for a key. */
+        /** Returns the heap that a connection needs for this login, beyond what it needs for an API key. */
         public long heapBytes() {
             return external == null ? 0 : external.heapBytes();
         }
@@ -35,20 +38,21 @@ public sealed interface AuthResult {
     record Refused(ErrorCode code, String message) implements AuthResult {}
 
     /**
-     * A login by JWT or certificate. No {@link TenantChange} tells of its end. <em>Confined to:</em> its connection.
+     * The validity of a login by JWT or certificate. No {@link TenantChange} announces the end of such a login, so its
+     * connection must poll {@link #ended}. <em>Confined to:</em> its connection.
      */
     interface External {
-        /** As its rule writes them. */
+        /** Returns the permissions, as they are written in the rule that matched. */
         List<String> permissions();
 
-        /** Why it is not valid any more, or null. Cheap enough to ask every second. */
+        /** Returns why the login is no longer valid, or null. It is cheap enough to call every second. */
         @Nullable
         String ended();
 
-        /** Until the token or certificate expires. */
+        /** Returns the time until the token or certificate expires. */
         long leftMs();
 
-        /** What it holds of the token or certificate. */
+        /** Returns the heap that the claims of the token or certificate take. */
         long heapBytes();
     }
 }

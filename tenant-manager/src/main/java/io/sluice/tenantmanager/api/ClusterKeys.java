@@ -17,10 +17,12 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seals what only the nodes of this cluster may make and read, with the secret that they share.
+ * Encrypts and decrypts small values with the cluster's secret, which all nodes share. To <em>seal</em> is to encrypt
+ * and authenticate with AES-GCM, and to <em>open</em> is the reverse.
  *
- * <p>Every purpose and tenant has a derived key of its own, so nothing that was sealed for one can be opened for
- * another. The secret has one key or several: the first one seals, all of them open. Safe for any thread.
+ * <p>Each pair of purpose and tenant has its own derived key, so a value that was sealed for one pair cannot be opened
+ * for another. The secret consists of one or more keys, which allows rotation: the first key seals, and any key opens.
+ * Safe for any thread.
  */
 public final class ClusterKeys {
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9+/=_-]{43,200}");
@@ -28,7 +30,7 @@ public final class ClusterKeys {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
     private static final int ID_BYTES = 8;
-    /** Of derived keys, about 300 bytes each. */
+    /** The maximum number of cached derived keys, which take about 300 bytes each. */
     private static final int MAX_CACHED = 20_000;
 
     private final List<SecretKeySpec> keys;
@@ -43,10 +45,10 @@ public final class ClusterKeys {
     }
 
     /**
-     * Reads keys as they are in a file: one a line, at least 43 letters and digits; blank lines and those that begin
-     * with {@code #} do not count.
+     * Parses the text of a secret file, which has one key of at least 43 characters on each line. Blank lines and lines
+     * that begin with {@code #} are ignored.
      *
-     * @throws IllegalArgumentException that says what is wrong, without any part of a key
+     * @throws IllegalArgumentException if the text is invalid; the message contains no part of a key
      */
     public static ClusterKeys parse(String text) {
         List<String> lines = text.lines()
@@ -64,7 +66,7 @@ public final class ClusterKeys {
                 .toList());
     }
 
-    /** Names each key, in their order, without telling anything of it. */
+    /** Returns an id for each key, in their order. An id reveals nothing about its key. */
     public List<String> ids() {
         return keys.stream()
                 .map(key -> Arrays.copyOf(mac(key, "id".getBytes(StandardCharsets.US_ASCII)), ID_BYTES))
@@ -72,7 +74,7 @@ public final class ClusterKeys {
                 .toList();
     }
 
-    /** Names another secret. Without the first key, the result tells nothing of it, however weak it is. */
+    /** Returns a fingerprint of another secret. Without the first key, it reveals nothing even about a weak secret. */
     public String fingerprint(String secret) {
         return HexFormat.of().formatHex(derive("fingerprint", secret), 0, ID_BYTES);
     }
@@ -84,7 +86,7 @@ public final class ClusterKeys {
         return mac(new SecretKeySpec(own, first.getAlgorithm()), input.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Encrypts and authenticates; the result is 28 bytes longer, and another one each time. */
+    /** Encrypts and authenticates a value. The result is 28 bytes longer, and differs for each call. */
     public byte[] seal(String purpose, long tenantId, byte[] plain) {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
@@ -99,7 +101,7 @@ public final class ClusterKeys {
         }
     }
 
-    /** What was sealed for this purpose and tenant; null for anything else. */
+    /** Decrypts a value, or returns null if it was not sealed for this purpose and tenant with a key of this secret. */
     public byte @Nullable [] open(String purpose, long tenantId, byte[] sealed) {
         if (sealed.length < NONCE_BYTES + TAG_BYTES) {
             return null;

@@ -9,23 +9,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes the cluster has, and which of them hold which data shard: decided when the cluster is formed and when a
- * node is added or removed or a shard added, and kept by the control shard. Immutable.
+ * The nodes of the cluster, and the assignment of data shards to them. The control shard stores it, and changes it when
+ * the cluster is formed, a node is added or removed, a shard is added, or replicas move. Immutable.
  *
- * <p><i>Invariants:</i> numbers are from 1 to 65,535 and never given twice, not even after a node is gone;
- * {@code replicas} is empty until the cluster is formed; {@code leaving} is empty or a member that holds no shard any
- * more.
+ * <p>The <em>holders</em> of a shard are the nodes that have a replica of it; the first holder is its preferred leader.
+ * A log is <em>unsettled</em> until its Raft members are exactly those that this map assigns.
+ *
+ * <p><i>Invariants:</i> node numbers are from 1 to 65,535 and are never reused. {@code replicas} is empty until the
+ * cluster is formed. {@code leaving} is empty, or a member to which no shard is assigned any more.
  *
  * @param version the newest {@link io.sluice.protocol.FormatVersion} that all members could read at one time; it never
- *     falls
- * @param lastNumber highest number ever given to a node
- * @param members nodes in the order of their numbers
- * @param replicas ids of the nodes that are to hold a data shard, for each data shard
- * @param unsettled logs that are not held by exactly these yet
- * @param leaving id of the node that is being removed, or empty
- * @param removed ids of nodes that were removed
- * @param forming whether the last shard was added and has had no leader yet; then it alone is unsettled
- * @param layout null until the first plan for replicas is logged
+ *     decreases
+ * @param lastNumber the highest number that was ever given to a node
+ * @param members the nodes, in the order of their numbers
+ * @param replicas the ids of the holders of each data shard
+ * @param unsettled the names of the unsettled logs
+ * @param leaving the id of the node that is being removed, or empty
+ * @param removed the ids of the nodes that were removed
+ * @param forming whether the last shard was just added and has had no leader yet; it is then the only unsettled log
+ * @param layout null until the first replica plan is logged
  */
 public record ClusterMap(
         int version,
@@ -38,7 +40,7 @@ public record ClusterMap(
         boolean forming,
         @Nullable Layout layout) {
     public static final ClusterMap EMPTY =
-            new ClusterMap(0, 0, List.of(), List.of(), List.of(), "", List.of(), false, null);
+            new ClusterMap(/* version= */ 0, /* lastNumber= */ 0, List.of(), List.of(), List.of(), /* leaving= */ "", List.of(), /* forming= */ false, /* layout= */ null);
     /** Name of the control shard's log. */
     public static final String CONTROL = "control";
 
@@ -56,20 +58,22 @@ public record ClusterMap(
     }
 
     /**
-     * @param number stands for the node in log entries
-     * @param host where a node that was added later is reached, empty for one of the nodes that formed the cluster
-     * @param version the newest format version that it could read when it started last; 0 until it starts
-     * @param secretIds of the cluster's secret that it had then, as {@link ClusterKeys#ids}; empty where not known
+     * One node of the cluster.
+     *
+     * @param number identifies the node in log entries
+     * @param host the address of a node that was added later; empty for the nodes that formed the cluster
+     * @param version the newest format version that the node could read at its last start; 0 until it has started
+     * @param secretIds the {@link ClusterKeys#ids} of the node's secret at its last start; empty if unknown
      */
     public record Member(String id, int number, String host, int raftPort, int version, List<String> secretIds) {}
 
     /**
-     * What the last plan for replicas has decided beside the holders.
+     * What the last replica plan decided in addition to the holders.
      *
-     * @param round number of plans so far
-     * @param voters of the control shard
+     * @param round the number of plans so far
+     * @param voters the voting members of the control shard
      * @param former the holders of each data shard before that plan
-     * @param due whether another plan is to follow
+     * @param due whether another plan must follow
      */
     public record Layout(long round, Zones zones, List<String> voters, List<List<String>> former, boolean due) {}
 
@@ -81,7 +85,7 @@ public record ClusterMap(
         return layout != null && layout.due();
     }
 
-    /** The unsettled logs; between two plans, the control shard. */
+    /** Returns the unsettled logs. Between two rounds of a replica plan, it returns the control shard. */
     public List<String> changing() {
         return unsettled.isEmpty() && isPlanDue() ? List.of(CONTROL) : unsettled;
     }
@@ -103,7 +107,7 @@ public record ClusterMap(
         return all;
     }
 
-    /** After a plan. A shard whose holders only change their order stays settled. */
+    /** Returns the map after a replica plan. A shard whose holders only change their order stays settled. */
     public ClusterMap planned(List<List<String>> holders, List<String> voters, Zones zones, boolean due) {
         List<String> changed = new ArrayList<>(members.size() > FEW_VOTERS ? List.of(CONTROL) : List.of());
         for (int shard = 0; shard < holders.size(); shard++) {
@@ -112,7 +116,7 @@ public record ClusterMap(
             }
         }
         Layout next = new Layout(layout == null ? 1 : layout.round() + 1, zones, voters, replicas, due);
-        return new ClusterMap(version, lastNumber, members, holders, changed, leaving, removed, false, next);
+        return new ClusterMap(version, lastNumber, members, holders, changed, leaving, removed, /* forming= */ false, next);
     }
 
     /** Name of a data shard's log. */
@@ -120,7 +124,7 @@ public record ClusterMap(
         return "shard-" + shard;
     }
 
-    /** 0 for a node that is not a member. */
+    /** Returns the number of a node, or 0 if it is not a member. */
     public int number(String id) {
         return members.stream()
                 .filter(member -> member.id().equals(id))
@@ -129,7 +133,7 @@ public record ClusterMap(
                 .orElse(0);
     }
 
-    /** Empty for a number that no member has. */
+    /** Returns the id of the member with this number, or an empty string. */
     public String id(int number) {
         return members.stream()
                 .filter(member -> member.number() == number)
@@ -139,8 +143,8 @@ public record ClusterMap(
     }
 
     /**
-     * Names the change that is under way, unlike any other: each node that comes raises the highest number, and one
-     * that leaves leaves once under its number. Plans are counted.
+     * Returns a unique name for the membership change that is under way. It is unique because each added node raises
+     * the highest number, a node leaves only once under its number, and replica plans are counted.
      */
     public String change() {
         return lastNumber + " " + leaving + (layout == null ? "" : " " + layout.round());
@@ -150,7 +154,7 @@ public record ClusterMap(
         return !replicas.isEmpty();
     }
 
-    /** Ids of the nodes that stay, in order. */
+    /** Returns the sorted ids of all members except the one that is leaving. */
     public List<String> staying() {
         return members.stream()
                 .map(Member::id)
@@ -159,20 +163,25 @@ public record ClusterMap(
                 .toList();
     }
 
-    /** Which nodes vote in the control shard; the others follow it without a vote. */
+    /** Returns the nodes that vote in the control shard. The other nodes replicate it without a vote. */
     public List<String> controlVoters() {
         return layout == null ? controlVoters(staying()) : layout.voters();
     }
 
-    /** An odd number: more would only make each change of the control shard slower. @param nodes sorted ids */
+    /**
+     * Chooses the voters of the control shard: the first three nodes, or five if there are that many. More voters would
+     * only make each change slower.
+     *
+     * @param nodes the sorted ids
+     */
     public static List<String> controlVoters(List<String> nodes) {
         int voters = nodes.size() < MANY_VOTERS ? Math.min(nodes.size(), FEW_VOTERS) : MANY_VOTERS;
         return nodes.subList(0, voters);
     }
 
     /**
-     * With shards spread over these nodes: shard {@code n} on {@code replicaCount} neighbours in the order given, from
-     * the {@code n}th on.
+     * Returns the map of a newly formed cluster. Shard {@code n} is assigned to {@code replicaCount} consecutive nodes
+     * of the list, beginning with node {@code n} and wrapping around.
      */
     public ClusterMap formed(List<String> nodes, int shardCount, int replicaCount) {
         List<List<String>> placed = new ArrayList<>();
@@ -191,12 +200,12 @@ public record ClusterMap(
         return map;
     }
 
-    /** With that node, under a number of its own; this map if it has it already. */
+    /** Returns a map that includes the node under a new number, or this map if the node is a member already. */
     public ClusterMap with(String id) {
         return with(id, "", 0);
     }
 
-    /** As {@link #with(String)}, for a node that is reached there. */
+    /** Like {@link #with(String)}, for a node with this address. */
     public ClusterMap with(String id, String host, int raftPort) {
         if (number(id) > 0) {
             return this;
@@ -212,7 +221,7 @@ public record ClusterMap(
                 version, lastNumber + 1, more, replicas, unsettled, leaving, stillRemoved, forming, layout);
     }
 
-    /** That member started with a release that reads format versions up to {@code newest}, and with that secret. */
+    /** Records that a member has started, with the newest format version that it reads and the ids of its secret. */
     public ClusterMap started(String id, int newest, List<String> secretIds) {
         List<Member> known = members.stream()
                 .map(member -> member.id().equals(id)
@@ -222,16 +231,19 @@ public record ClusterMap(
         return new ClusterMap(version, lastNumber, known, replicas, unsettled, leaving, removed, forming, layout);
     }
 
-    /** The secret that all nodes had is lost: none of them is held to it any more. */
+    /**
+     * Returns a map without the members' secret ids, so that nodes may start with a new secret after the old one is
+     * lost.
+     */
     public ClusterMap withoutSecrets() {
         return members.stream()
                 .reduce(this, (map, member) -> map.started(member.id(), member.version(), List.of()), (a, b) -> b);
     }
 
     /**
-     * With other holders of the data shards; those that change, and the control shard, are unsettled.
+     * Returns a map with other holders. The control shard, and each shard whose holders change, become unsettled.
      *
-     * @param leavingNode empty for none
+     * @param leavingNode the node that is being removed, or empty
      */
     public ClusterMap placed(List<List<String>> holders, String leavingNode) {
         List<String> changing = new ArrayList<>(List.of(CONTROL));
@@ -240,7 +252,7 @@ public record ClusterMap(
                 changing.add(log(shard));
             }
         }
-        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed, false, layout);
+        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed, /* forming= */ false, layout);
     }
 
     /** Number of data shards that take groups: all but one that is forming. */
@@ -248,14 +260,14 @@ public record ClusterMap(
         return replicas.size() - (forming ? 1 : 0);
     }
 
-    /** Number of data shards that a node is to hold. */
+    /** Returns the number of data shards that are assigned to a node. */
     public long heldBy(String node) {
         return replicas.stream().filter(holders -> holders.contains(node)).count();
     }
 
     /**
-     * The holders of one more shard: the nodes that hold the fewest, in different zones. The first one leads the
-     * fewest, and is to lead it.
+     * Chooses the holders of an additional shard: the nodes with the fewest replicas, in different zones. The node that
+     * leads the fewest shards comes first, and so becomes the preferred leader.
      */
     public List<String> nextHolders() {
         List<String> leaders = replicas.stream().map(holders -> holders.get(0)).toList();
@@ -269,7 +281,7 @@ public record ClusterMap(
                 .toList();
     }
 
-    /** With one more shard, which is forming. No other change may be under way. */
+    /** Returns a map with one more shard, which is forming. No other change may be under way. */
     public ClusterMap withShard() {
         return withShard(nextHolders());
     }
@@ -279,26 +291,26 @@ public record ClusterMap(
         List<List<String>> more = new ArrayList<>(replicas);
         more.add(holders);
         return new ClusterMap(
-                version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, true, layout);
+                version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, /* forming= */ true, layout);
     }
 
-    /** With the same holders of a shard in another order. The first one is to lead it. */
+    /** Returns a map with the same holders of a shard in another order. The first one is the preferred leader. */
     public ClusterMap reordered(int shard, List<String> holders) {
         List<List<String>> all = new ArrayList<>(replicas);
         all.set(shard, holders);
         return new ClusterMap(version, lastNumber, members, all, unsettled, leaving, removed, forming, layout);
     }
 
-    /** That log is held as it should be; with the last one, a node that leaves is gone. */
+    /** Marks a log as settled. When the last log settles, the leaving node is removed from the members. */
     public ClusterMap settled(String log) {
         List<String> left = unsettled.stream().filter(name -> !name.equals(log)).toList();
         if (!left.isEmpty() || leaving.isEmpty()) {
-            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed, false, layout);
+            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed, /* forming= */ false, layout);
         }
         List<Member> rest =
                 members.stream().filter(member -> !member.id().equals(leaving)).toList();
         List<String> gone = new ArrayList<>(removed);
         gone.add(leaving);
-        return new ClusterMap(version, lastNumber, rest, replicas, left, "", gone, false, layout);
+        return new ClusterMap(version, lastNumber, rest, replicas, left, "", gone, /* forming= */ false, layout);
     }
 }

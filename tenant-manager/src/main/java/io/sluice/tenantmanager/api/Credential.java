@@ -9,18 +9,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client shows to prove who it is. Each kind is a record of its own, which {@link Directory#authenticate}
- * checks.
+ * The proof of identity that a client presents. Each kind is a record, and {@link Directory#authenticate} checks it.
  */
 public sealed interface Credential {
-    /** This, or the client's certificate where it gave no secret and showed one. */
+    /**
+     * Returns the client's certificate if the client presented one and gave no secret. Otherwise returns this
+     * credential.
+     */
     default Credential orCertificate(Supplier<List<X509Certificate>> shown) {
         return this;
     }
 
-    /** A tenant's name and the secret of one of its keys, or a JWT: Sluice's own protocols, SASL PLAIN, MQTT. */
+    /**
+     * A tenant's name with the secret of an API key, or with a JWT. Sluice's own protocols, SASL PLAIN and MQTT use it.
+     */
     record Key(String tenant, String secret) implements Credential {
-        /** For client libraries that refuse an empty password. */
+        /** The password that means "use my certificate", for client libraries that refuse an empty password. */
         private static final String NO_SECRET = "certificate";
 
         private static final String BASIC = "Basic ";
@@ -48,7 +52,10 @@ public sealed interface Credential {
             return Names.isValid(response.split("/", 2)[0]) ? response : "";
         }
 
-        /** A JWT begins with a JSON object in base64, and no key does. */
+        /**
+         * Returns whether the secret is a JWT. A JWT begins with a JSON object in base64 and has dots, unlike an API
+         * key.
+         */
         public boolean isToken() {
             return secret.startsWith("e") && secret.indexOf('.') != secret.lastIndexOf('.');
         }
@@ -59,7 +66,7 @@ public sealed interface Credential {
             return chain.isEmpty() ? this : new Certificate(tenant, chain);
         }
 
-        /** Without the secret. */
+        /** Omits the secret. */
         @Override
         public String toString() {
             return "Key[" + tenant + "]";
@@ -67,13 +74,13 @@ public sealed interface Credential {
     }
 
     /**
-     * A signature by the secret of a signing key, as AWS Signature Version 4 has it.
+     * A request signature of AWS Signature Version 4, made with the secret of a signing key.
      *
      * @param scope {@code yyyymmdd/region/service/aws4_request}
-     * @param stringToSign as the server makes it from the request; the caller has checked its time
+     * @param stringToSign the text that the server derives from the request; the caller has checked the request's time
      */
     record Signature(String accessKeyId, String scope, String stringToSign, byte[] signature) implements Credential {
-        /** Without what could be sent again. */
+        /** Omits the signature, which an attacker could replay. */
         @Override
         public String toString() {
             return "Signature[" + accessKeyId + "]";
@@ -86,7 +93,7 @@ public sealed interface Credential {
      * @param head and {@code body}, one after the other, are the signed bytes
      */
     record Hmac(String accessKeyId, byte[] head, byte[] body, byte[] signature) implements Credential {
-        /** Without what could be sent again. */
+        /** Omits the signature, which an attacker could replay. */
         @Override
         public String toString() {
             return "Hmac[" + accessKeyId + "]";
@@ -96,13 +103,14 @@ public sealed interface Credential {
     /**
      * A client certificate whose key the TLS handshake has proved.
      *
-     * @param tenant empty for the organisation in its subject
-     * @param chain not empty; the client's own first
+     * @param tenant empty to use the organisation in the certificate's subject
+     * @param chain not empty; the client's own certificate comes first
      */
     record Certificate(String tenant, List<X509Certificate> chain) implements Credential {}
 
     /**
-     * For a connection that the gateway opens itself, on behalf of clients that are logged in. No client can send it.
+     * The identity of a connection that the gateway opens itself, on behalf of clients that are logged in. It is
+     * accepted without proof, so no client can send it.
      */
     record Vouched(long tenantId, String tenant, String keyName, List<String> permissions) implements Credential {}
 }

@@ -8,12 +8,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows of tenants, from local memory: an immutable picture of each tenant, which a change of the
- * control shard replaces as a whole. Groups and queues appear once their data shard confirmed them. Never blocks; safe
- * for any thread.
+ * Authenticates clients, and looks up tenants with their groups and queues, from this node's memory.
+ *
+ * <p>It has an immutable view of each tenant, which each change in the control shard replaces as a whole. A group or
+ * queue appears once its data shard has confirmed it. No method blocks. Safe for any thread.
  */
 public interface Directory {
-    /** What clients are told while {@link #isOutdated}. */
+    /** The error text that clients get while {@link #isOutdated} is true. */
     String OUTDATED = "this node has missed changes of tenants and keys, and serves no clients: try another node";
 
     /**
@@ -23,8 +24,8 @@ public interface Directory {
     AuthResult authenticate(Credential credential);
 
     /**
-     * Id of the tenant if that is one of its keys, else 0. For whoever has to tell clients apart before they are
-     * answered: it is no login, and nobody hears of a wrong key.
+     * Returns the id of the tenant if the credential is one of its API keys, and otherwise 0. It serves to tell clients
+     * apart before they are authenticated. It is not a login, and a wrong key is not reported.
      */
     default long tenantOf(Credential.Key shown) {
         return authenticate(shown) instanceof AuthResult.Granted granted
@@ -33,14 +34,14 @@ public interface Directory {
     }
 
     /**
-     * Returns whether a secret of the key has made the signature. It is for the requests of a client that has logged in
-     * with this key. So it is no login, and need not hide whether the key exists.
+     * Returns whether a secret of the signing key made the signature. It is for the requests of a client that has
+     * already logged in with this key, so it need not hide whether the key exists.
      */
     default boolean verifies(Credential.Hmac shown) {
         return authenticate(shown) instanceof AuthResult.Granted;
     }
 
-    /** The tenant by its id as it is now, or null once it is deleted. */
+    /** Returns the current view of a tenant, or null if it is deleted. */
     @Nullable
     TenantView tenant(long tenantId);
 
@@ -59,32 +60,38 @@ public interface Directory {
         return queuesOf(tenantId, address.group()).get(address.queue());
     }
 
-    /** The signing key with that access key id, or null; so a request of nobody need not be read to its end. */
+    /**
+     * Returns the signing key with this access key id, or null. A request with an unknown id can so be refused before
+     * its body is read.
+     */
     @Nullable
     KnownKey signingKey(String accessKeyId);
 
     /**
-     * The {@link io.sluice.protocol.FormatVersion} that all nodes allow. A gateway offers a feature or a protocol only
-     * from the version on that brought it, since a client may continue on any node.
+     * Returns the {@link io.sluice.protocol.FormatVersion} that all nodes allow. A gateway offers a feature or a
+     * protocol only from the version that introduced it, because a client may continue on any node.
      */
     default int version() {
         return 1;
     }
 
     /**
-     * Whether this node has lacked a change for ten seconds that another node has. Any login may have been revoked, so
-     * all sessions must end.
+     * Returns whether this node has been missing a change for ten seconds that another node has applied. Any login may
+     * then have been revoked, so all sessions must end.
      */
     default boolean isOutdated() {
         return false;
     }
 
-    /** False until a starting node has heard of a leader. It may then still be applying the changes that it missed. */
+    /**
+     * Returns false until a starting node has found the control shard's leader. Afterwards the node may still be
+     * applying the changes that it missed.
+     */
     default boolean isCaughtUp() {
         return true;
     }
 
-    /** Which secret of its key that login has used, as the key is now. */
+    /** Returns whether the login used the old or the new secret of an API key that is being rotated now. */
     default SecretAge secretAge(AuthResult.Granted login) {
         return SecretAge.ONLY;
     }
@@ -93,17 +100,18 @@ public interface Directory {
     boolean hasKey(long tenantId, String keyName);
 
     /**
-     * Called for every change after it is visible here, on the control shard's apply thread: must be quick (hop to your
-     * own context). Returns a way to stop.
+     * Registers a listener, which is called after each change has become visible here. It runs on the control shard's
+     * apply thread, so it must be quick and move longer work to its own context. Closing the result removes the
+     * listener.
      */
     AutoCloseable onChange(Consumer<TenantChange> listener);
 
-    /** Whether the group is gone for certain, and not just unknown to this node so far. */
+    /** Returns whether the group is certainly deleted, as opposed to not yet known on this node. */
     default boolean wasDeleted(long tenantId, long groupId) {
         return false;
     }
 
-    /** Whether the queue, or its group, is deleted and may return, so that results wait for it. */
+    /** Returns whether the queue or its group is soft-deleted. The results of transactions for that queue then wait. */
     default boolean isKept(long groupId, long queueId) {
         return false;
     }
@@ -129,17 +137,17 @@ public interface Directory {
         return null;
     }
 
-    /** Rises after each change of a tenant. */
+    /** Returns a counter that increases after each change of a tenant. */
     default long changeCount() {
         return 0;
     }
 
-    /** The groups of a shard or memory shard, also those that it has not confirmed yet. Goes through all tenants. */
+    /** Returns the groups of a shard or memory shard, including unconfirmed ones. It scans all tenants. */
     default List<GroupDefinition> groupsIn(int shard) {
         return List.of();
     }
 
-    /** Whether several nodes hold the shard. */
+    /** Returns whether the shard has more than one replica. */
     default boolean isReplicated(int shard) {
         return false;
     }

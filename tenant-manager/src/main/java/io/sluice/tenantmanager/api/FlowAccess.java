@@ -4,11 +4,11 @@ import io.sluice.protocol.Partitions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a key from reading or writing messages by sending them from one queue to another. The key must not gain by it:
- * if it may read the target, it must be allowed to read the source, and if it may write the source, it must be allowed
- * to write the target. A key that only manages gains nothing, and is never refused here.
+ * Prevents an API key from exceeding its permissions by routing messages from one queue to another. If the key may read
+ * the target, it must be allowed to read the source. If it may write the source, it must be allowed to write the
+ * target. A key that only manages gains nothing by a route, and is never refused here.
  *
- * <p>Each method returns the reason of a refusal, for people, or null.
+ * <p>Each {@code denied…} method returns the error text of a refusal, or null if the flow is allowed.
  */
 public final class FlowAccess {
     /** As a source or target: any queue or exchange of the group. */
@@ -16,16 +16,19 @@ public final class FlowAccess {
 
     private FlowAccess() {}
 
-    /** False if the key may read and write all of the group, or nothing in it. */
+    /**
+     * Returns whether a route could widen the key's access. It cannot if the key may read and write the whole group, or
+     * nothing in it.
+     */
     public static boolean canGain(Principal key, String group) {
         Permissions may = key.permissions();
         return (reads(key, group, ANY) || writes(key, group, ANY))
                 && !(may.mayConsume(group, ANY) && may.mayPublish(group, ANY));
     }
 
-    /** For messages that wait: a redrive, or an undeletion under another name. */
+    /** Checks a move of stored messages: a redrive, or an undelete under another name. */
     public static @Nullable String deniedMove(Principal key, String group, String from, String to) {
-        // A route of its own may have brought its messages to a queue that it owns.
+        // The key may have routed messages that it wrote into a queue that it manages and consumes.
         boolean writesSource = writes(key, group, from) || owns(key, group, from) && writes(key, group, ANY);
         String denied = deniedRead(key, group, from, to, reads(key, group, to));
         return denied != null || !writesSource || key.permissions().mayPublish(group, to)
@@ -33,17 +36,19 @@ public final class FlowAccess {
                 : deniedWrite(key, group, from, to);
     }
 
-    /** For messages that leave a queue by a dead-letter exchange that somebody else has set. */
+    /**
+     * Checks a change that forces messages out of a queue, through a dead-letter exchange that somebody else has set.
+     */
     public static @Nullable String deniedPush(Principal key, String group, String from) {
         return deniedRead(key, group, from, ANY, reads(key, group, ANY));
     }
 
-    /** For messages that the key cannot choose, and so does not write. */
+    /** Checks only the reading of a flow. It is for messages that the key cannot choose, and so does not write. */
     public static @Nullable String deniedRead(Principal key, String group, String from, String to) {
         return deniedRead(key, group, from, to, reads(key, group, to));
     }
 
-    /** For a group that returns under another name, with its messages and its routes. */
+    /** Checks the undelete of a group under another name, with its messages and its routes. */
     public static @Nullable String deniedGroupMove(Principal key, String from, String to) {
         Permissions may = key.permissions();
         String subject = "group '" + from + "' cannot become '" + to + "'";
@@ -56,8 +61,8 @@ public final class FlowAccess {
     }
 
     /**
-     * For dead letters, alternates and bindings. A key may route to a target that it manages and consumes, as a
-     * consumer does with its own queue.
+     * Checks a dead-letter route, an alternate exchange or a binding. A key may route to a target that it manages and
+     * consumes, as a consumer does with its own queue.
      *
      * @param toExchange whether the target passes messages on, perhaps to any queue
      */
@@ -87,14 +92,14 @@ public final class FlowAccess {
         return Partitions.home(group) + "/" + name;
     }
 
-    /** Whether it gets some of the messages there. */
+    /** Returns whether the key may consume at least some messages of that queue. */
     private static boolean reads(Principal key, String group, String name) {
         Permissions may = key.permissions();
         return (name.equals(ANY) ? may.mayConsumeIn(group) : may.mayConsume(group, name))
                 || coversTopics(may.consumeTopics(), group, name);
     }
 
-    /** Whether it can put some messages there. */
+    /** Returns whether the key may publish at least some messages to that queue. */
     private static boolean writes(Principal key, String group, String name) {
         Permissions may = key.permissions();
         return (name.equals(ANY) ? may.mayPublishIn(group) : may.mayPublish(group, name))

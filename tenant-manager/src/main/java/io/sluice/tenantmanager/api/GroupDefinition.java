@@ -4,7 +4,7 @@ import io.sluice.protocol.GroupForm;
 import io.sluice.protocol.QueueOptions;
 import java.util.List;
 
-/** What a shard must be told to make a group and its queues. Immutable. */
+/** The data that a shard needs to create a queue group and its queues. Immutable. */
 public record GroupDefinition(
         long tenantId, String tenant, long groupId, String name, GroupForm form, List<DefinedQueue> queues) {
     /**

@@ -1,10 +1,10 @@
 package io.sluice.tenantmanager.api;
 
 /**
- * A key whose clients sign their requests. That it exists proves nothing about who asks:
+ * A signing key, as found by its access key id. Finding it does not authenticate the client;
  * {@link Directory#authenticate} does.
  *
- * @param account of the tenant, as {@link TenantView#account}
- * @param group the key's home group: the one that is meant where a client names a queue alone
+ * @param account the tenant's {@link TenantView#account}
+ * @param group the key's home group, to which a queue name without a group refers
  */
 public record KnownKey(Principal principal, String account, String group) {}

@@ -1,6 +1,9 @@
 package io.sluice.tenantmanager.api;
 
-/** Names what a limit applies to. The names are stored, and users see them. */
+/**
+ * The names of the scopes to which a limit rule applies: the tenant, a group, a queue or an API key. The names are
+ * stored, and users see them.
+ */
 public final class LimitScopes {
     public static final String TENANT = "tenant";
     /** Followed by the group's name. */
@@ -12,7 +15,7 @@ public final class LimitScopes {
 
     private LimitScopes() {}
 
-    /** What follows the colon. */
+    /** Returns the name of the scope's group, queue or API key, which follows the colon. */
     public static String name(String scope) {
         return scope.substring(scope.indexOf(':') + 1);
     }

@@ -3,14 +3,14 @@ package io.sluice.tenantmanager.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's limits after its plan and its own settings were merged; null or -1 means unlimited.
+ * A tenant's effective limits: those of its plan, overridden by its own. Null or -1 means unlimited.
  *
- * @param connections clients connected at once
- * @param messageBytes largest message
- * @param storageBytes message bytes held in all queues
- * @param unackedMessages messages that its clients hold unacked at once
- * @param operations what costs work and has no rate of its own: producers opened, subscriptions, …
- * @param rejectOverRate a publish over a rate is rejected at once instead of paced
+ * @param connections the maximum number of clients that are connected at once
+ * @param messageBytes the maximum size of a message
+ * @param storageBytes the maximum size of the messages in all queues
+ * @param unackedMessages the maximum number of unacked messages of all its clients
+ * @param operations the rate of work that no other rate covers, such as opening producers and subscribing
+ * @param rejectOverRate whether a publish over a rate is rejected, instead of throttled
  * @param compresses whether the tenant has the setting {@code compression: zstd}
  */
 public record Limits(
@@ -54,10 +54,14 @@ public record Limits(
                 storageBytes,
                 messageBytes,
                 unackedMessages,
-                rejectOverRate,
-                false);
+                rejectOverRate, /* compresses= */ false);
     }
 
-    /** @param perSecond tokens a second, at least 1 @param burst most tokens at once, at least 1 */
+    /**
+     * A rate limit.
+     *
+     * @param perSecond the tokens that the bucket gains each second; at least 1
+     * @param burst the capacity of the bucket; at least 1
+     */
     public record Rate(long perSecond, long burst) {}
 }

@@ -3,27 +3,29 @@ package io.sluice.tenantmanager.api;
 import java.util.List;
 
 /**
- * What a key may do with which queues of its tenant. Immutable; answers come from a compiled form, quick enough for
- * every publish section.
+ * The permissions of an API key for the groups and queues of its tenant. They are compiled, so that they are cheap
+ * enough to check for every section of a publish. Immutable.
  */
 public interface Permissions {
     boolean mayPublish(String group, String queue);
 
-    /** Whether there is a queue name in the group to which it may publish, whether or not a queue has it. */
+    /** Returns whether the key may publish to at least one queue name in the group, even if no such queue exists. */
     boolean mayPublishIn(String group);
 
     boolean mayConsume(String group, String queue);
 
-    /** Whether there is a queue name in the group that it may consume. */
+    /** Returns whether the key may consume from at least one queue name in the group. */
     boolean mayConsumeIn(String group);
 
-    /** Whether it may make, change and delete the queue; with queue {@code *}, the group and all that is in it. */
+    /**
+     * Returns whether the key may create, change and delete the queue. The queue {@code *} stands for the whole group.
+     */
     boolean mayManage(String group, String queue);
 
-    /** Whether it may make and revoke keys. */
+    /** Returns whether the key may create and revoke API keys. */
     boolean mayManageKeys();
 
-    /** As they were granted, for {@link Credential.Vouched}. */
+    /** Returns the permissions in their textual form, for {@link Credential.Vouched}. */
     List<String> texts();
 
     /** The MQTT topics that it may publish to without {@link #mayPublish}. */
@@ -36,7 +38,10 @@ public interface Permissions {
         return TopicRules.NONE;
     }
 
-    /** These permissions with all of {@link TopicRules#QUEUE} in place of a part of it, for a caller that checks. */
+    /**
+     * Returns permissions that cover all of {@link TopicRules#QUEUE} instead of some of its MQTT topics. The caller
+     * must then check each topic itself.
+     */
     default Permissions withAllTopics() {
         return this;
     }

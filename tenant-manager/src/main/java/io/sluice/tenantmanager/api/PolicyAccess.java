@@ -10,11 +10,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link FlowAccess} to policies. Patterns are not compared: a policy may come to hold for any queue or
- * exchange of its group. Each method returns the reason of a refusal, for people, or null.
+ * Applies the checks of {@link FlowAccess} to changes of policies. It does not compare patterns, but assumes that a
+ * policy may apply to any queue or exchange of its group. Each method returns the error text of a refusal, or null.
  */
 public final class PolicyAccess {
-    /** What makes dead letters of messages that no consumer has failed. */
+    /** The settings that can dead-letter messages which no consumer has failed. */
     private static final List<PolicyKey> PRESSURE = List.of(
             PolicyKey.OVERFLOW,
             PolicyKey.MAX_LENGTH,
@@ -23,12 +23,15 @@ public final class PolicyAccess {
             PolicyKey.CONSUMER_TIMEOUT,
             PolicyKey.DELIVERY_LIMIT);
 
-    /** What can keep messages in a queue that would give them up by its own options. */
+    /** The settings that can keep messages in a queue whose own options would remove them. */
     private static final List<PolicyKey> RELIEF = List.of(PolicyKey.OVERFLOW, PolicyKey.DELIVERY_LIMIT);
 
     private PolicyAccess() {}
 
-    /** For making this policy. A dead-letter key alone may meet the default exchange. */
+    /**
+     * Checks the creation of a policy. A dead-letter routing key without an exchange is checked for the default
+     * exchange.
+     */
     static @Nullable String denied(Principal key, String group, PolicySpec policy) {
         String exchange = policy.definition().get(PolicyKey.DEAD_LETTER_EXCHANGE.label());
         String routingKey = policy.definition().get(PolicyKey.DEAD_LETTER_ROUTING_KEY.label());
@@ -45,10 +48,10 @@ public final class PolicyAccess {
     }
 
     /**
-     * For what a change of one policy does to the others. Only the strongest one holds, so a policy that goes or
-     * changes uncovers weaker ones, and one that comes covers them.
+     * Checks how a change of one policy affects the others. Only the policy with the highest priority applies. So
+     * deleting or changing a policy can make a weaker one effective, and adding a policy can override one.
      *
-     * @param policies all that the group has
+     * @param policies all policies of the group
      */
     public static @Nullable String deniedAmong(
             Principal key, String group, RoutingChange change, List<PolicySpec> policies) {

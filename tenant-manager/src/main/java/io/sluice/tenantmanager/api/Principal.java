@@ -1,21 +1,21 @@
 package io.sluice.tenantmanager.api;
 
 /**
- * The identity of a session: a tenant's key with its permissions. Immutable; safe for any thread.
+ * The identity of a session: a tenant's API key with its permissions. Immutable.
  *
  * @param tenantId never reused
  * @param tenant the tenant's name
- * @param keyName name of the key that was shown, the same with each secret that the key has while it is rotated
- * @param permissions what it may do
- * @param subject the holder of a JWT or certificate, whose rule {@code keyName} then names; empty for a key
+ * @param keyName the name of the API key, which a rotation does not change; for a JWT or certificate, the name of the
+ *     login rule
+ * @param subject the subject of a JWT or certificate; empty for an API key
  */
 public record Principal(long tenantId, String tenant, String keyName, Permissions permissions, String subject) {
-    /** Of a key. */
+    /** Creates the principal of an API key. */
     public Principal(long tenantId, String tenant, String keyName, Permissions permissions) {
         this(tenantId, tenant, keyName, permissions, "");
     }
 
-    /** For the audit log and lists. */
+    /** Returns the name under which the audit log and lists show this principal. */
     public String label() {
         return subject.isEmpty() ? keyName : keyName + " (" + subject + ")";
     }

@@ -3,25 +3,32 @@ package io.sluice.tenantmanager.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one tenant owes on this node for batches that were stored ahead of its publish rates. It is kept apart from the
- * buckets and repaid from them bit by bit, so other publishers keep half of each rate. Safe for any thread.
+ * One tenant's debt on this node for batches that were stored before its publish rates had the tokens for them. The
+ * debt is counted apart from the token buckets and is repaid from them gradually, so that other publishers keep half of
+ * each rate. Safe for any thread.
  */
 public interface PublishDebt {
-    /** Where no rate is applied. */
+    /** The debt of a tenant to which no rate applies. */
     PublishDebt NONE = new PublishDebt() {};
 
-    /** All that was borrowed up to some moment. */
+    /** The total that was borrowed up to some moment. */
     record Mark(long messages, long bytes) {}
 
-    /** Whether the buckets can pay for a batch at once: they hold its tokens, or get them in a tenth of a second. */
+    /**
+     * Returns whether a batch needs no debt: the buckets have its tokens, or it takes at most a tenth of a second of
+     * the rates.
+     */
     default boolean isPayable(long messages, long bytes) {
         return true;
     }
 
-    /** Adds a batch to the debt. Call {@link #repay} from then on. */
+    /** Adds a batch to the debt. The caller must then call {@link #repay} until that returns false. */
     default void borrow(long messages, long bytes) {}
 
-    /** Pays what is due. Returns whether anything is still owed: then call it again within some milliseconds. */
+    /**
+     * Repays the part that is due. Returns whether a debt remains; the caller should then call again within a few
+     * milliseconds.
+     */
     default boolean repay() {
         return false;
     }
@@ -30,7 +37,7 @@ public interface PublishDebt {
         return new Mark(0, 0);
     }
 
-    /** How long the whole rates need for what is still owed up to that mark; null if nothing is. */
+    /** Returns how long the full rates need to repay the debt up to the mark, or null if it is repaid. */
     default Verdict.@Nullable Paced owed(Mark mark) {
         return null;
     }

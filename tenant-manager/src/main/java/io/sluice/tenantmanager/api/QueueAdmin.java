@@ -13,37 +13,41 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes queues for clients of other protocols, as {@code /v1} does for its own: with the permissions, quotas and
- * audit records of the key that they use. Which queues there are, and how they are set, the {@link Directory} tells.
+ * Lets protocol adapters create, change and delete queues for their clients. It applies the same permissions, quotas
+ * and audit records as the admin API under {@code /v1}. To read queues and their options, use the {@link Directory}.
  *
- * <p>Each call counts as one operation of the tenant. It answers {@link Verdict#ADMITTED} once the change is in force
- * on all nodes, else why it is not. Safe for any thread; futures complete on the caller's context.
+ * <p>Each call counts as one operation of the tenant. It completes with {@link Verdict#ADMITTED} once the change is
+ * effective on all nodes, or with the refusal. Safe for any thread; futures complete on the caller's context.
  */
 public interface QueueAdmin {
-    /** Who asks. @param from remote address, for the audit log */
+    /**
+     * The client that makes a request.
+     *
+     * @param from its remote address, for the audit log
+     */
     record Caller(Principal key, String from) {}
 
     /**
-     * What is to be set. What is not named stays, or takes its default in a new queue.
+     * The options and labels to set. Those that are not named keep their value, or get their default in a new queue.
      *
      * @param options numbers, booleans and strings by label, see {@link io.sluice.protocol.QueueOption}
-     * @param labels null removes one
+     * @param labels a null value removes the label
      */
     record Settings(Map<String, Object> options, Map<String, @Nullable String> labels) {}
 
-    /** Messages of a queue, as they were a moment ago; all 0 unless the verdict is {@link Verdict#ADMITTED}. */
+    /** The recent message counts of a queue. All are 0 unless the verdict is {@link Verdict#ADMITTED}. */
     record Counts(Verdict verdict, long ready, long delayed, long unacked) {}
 
     /**
-     * Makes a queue. One that exists is left as it is; if anything of it differs from these settings, the answer is
-     * {@code ALREADY_EXISTS}. It is {@code CONFLICT} if a temporary queue has the name, and would lose messages or
-     * options.
+     * Creates a queue. An existing queue is left unchanged; if it differs from these settings, the verdict is
+     * {@code ALREADY_EXISTS}. The verdict is {@code CONFLICT} if a temporary queue has the name and would lose messages
+     * or options.
      */
     Future<Verdict> create(Caller caller, QueueAddress queue, Settings settings);
 
     /**
-     * Makes a group on disk, for a key that may manage it. A group that exists stays as it is, and is admitted for
-     * every key at no charge.
+     * Creates a group on disk, if the API key may manage it. For an existing group, the call changes nothing, is
+     * admitted for every key, and is not charged.
      */
     default Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
         return Future.succeededFuture(
@@ -54,43 +58,49 @@ public interface QueueAdmin {
     Future<Verdict> change(Caller caller, QueueAddress queue, Settings settings);
 
     /**
-     * Changes a queue only if it still has that {@link QueueView#version}. Otherwise the answer is
-     * {@code ALREADY_EXISTS}, and this node's directory has the newer definition. Needs format version 4.
+     * Changes a queue only if it still has that {@link QueueView#version}. Otherwise the verdict is
+     * {@code ALREADY_EXISTS}, and this node's directory then has the newer definition. Needs format version 4.
      */
     Future<Verdict> changeIf(Caller caller, QueueAddress queue, long version, Settings settings);
 
-    /** Whether the queue could be made or changed so, with its group if that is missing. Changes nothing. */
+    /**
+     * Checks whether the queue, and its group if that is missing, could be created or changed in this way. Changes
+     * nothing.
+     */
     Future<Verdict> check(Caller caller, QueueAddress queue, Settings settings);
 
     /** Deletes a queue with its messages; {@code ALREADY_EXISTS} while another queue sends its dead letters there. */
     Future<Verdict> delete(Caller caller, QueueAddress queue);
 
-    /** Drops all messages that no consumer has, also those that pull receives have, and forgets which there were. */
+    /**
+     * Drops all messages that no consumer has checked out, including those of pull receives. The queue also forgets
+     * which messages it has seen.
+     */
     Future<Verdict> purge(Caller caller, QueueAddress queue);
 
     /**
-     * How a queue sends its messages back, or did so last.
+     * The current or last redrive of a queue.
      *
-     * @param to name of a queue of the same group, empty where each message goes to the one that it came from
-     * @param perSecond most messages a second, 0 for any number
-     * @param startedMs tells it from others of the queue
-     * @param messages that were to go
+     * @param to the name of a queue of the same group; empty if each message returns to the queue that it came from
+     * @param perSecond the maximum rate in messages; 0 for unlimited
+     * @param startedMs distinguishes it from other redrives of the queue
+     * @param messages the number of messages that it was to move
      */
     record Redrive(String to, int perSecond, long startedMs, long moved, long messages, RedriveState state) {}
 
-    /** @param redrive null if the queue never sent any back, or the verdict is another than {@link Verdict#ADMITTED} */
+    /** @param redrive null if the queue has never had a redrive, or the verdict is not {@link Verdict#ADMITTED} */
     record LastRedrive(Verdict verdict, @Nullable Redrive redrive) {}
 
     /**
-     * Begins to send all messages of a queue back; {@code ALREADY_EXISTS} while that goes on. The server continues by
-     * itself.
+     * Starts a redrive of all messages of a queue, which the server continues by itself. The verdict is
+     * {@code ALREADY_EXISTS} while another redrive of the queue runs.
      *
-     * @param to name of a queue of the same group, empty for where each message came from
-     * @param perSecond 0 for as fast as possible
+     * @param to the name of a queue of the same group; empty to return each message to the queue that it came from
+     * @param perSecond the maximum rate in messages; 0 for unlimited
      */
     Future<Verdict> redrive(Caller caller, QueueAddress from, String to, int perSecond);
 
-    /** Sends no more back. What went stays where it is. */
+    /** Stops a redrive. The messages that it has moved stay in their new queue. */
     Future<Verdict> stopRedrive(Caller caller, QueueAddress from);
 
     Future<LastRedrive> lastRedrive(Caller caller, QueueAddress from);
@@ -98,25 +108,28 @@ public interface QueueAdmin {
     /** Counts the messages of a queue. Every key of the tenant may do this. */
     Future<Counts> count(Caller caller, QueueAddress queue);
 
-    /** @param firstOffset of the stream afterwards; 0 if it was refused, or the offset is beyond the end */
+    /**
+     * @param firstOffset the stream's first offset afterwards; 0 if the request was refused, or its offset is beyond
+     *     the end
+     */
     record Truncated(Verdict verdict, long firstOffset) {}
 
     /**
-     * Removes the messages of single partitions of streams before an offset. Clients do so all the time, so only the
-     * first time in a day leaves an audit record.
+     * Removes the messages before an offset from single partitions of streams. Clients do this frequently, so only the
+     * first truncation in a day leaves an audit record.
      *
-     * @param offsets −1 for the end
+     * @param offsets the offset for each partition; −1 for its end
      */
     default Future<Map<QueueAddress, Truncated>> truncate(Caller caller, Map<QueueAddress, Long> offsets) {
         return Future.failedFuture(new UnsupportedOperationException("this admin cannot truncate streams"));
     }
 
-    /** Only counts the operation: the caller lists the queues that the {@link Directory} has. */
+    /** Charges one operation for a listing. The caller reads the queues from the {@link Directory}. */
     Verdict admitList(Caller caller);
 
     /** Kafka's consumer groups; none unless the verdict is {@link Verdict#ADMITTED}. */
     record ConsumerGroupList(Verdict verdict, List<Row> groups) {
-        /** One of them. */
+        /** One consumer group. */
         public record Row(String groupId, String protocolType, boolean hasMembers) {}
     }
 
@@ -125,7 +138,11 @@ public interface QueueAdmin {
         return Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, List.of()));
     }
 
-    /** A shard's answer. @param page null unless the verdict is {@link Verdict#ADMITTED} */
+    /**
+     * One page of a shard's response.
+     *
+     * @param page null unless the verdict is {@link Verdict#ADMITTED}
+     */
     record Paged<P>(Verdict verdict, @Nullable P page) {}
 
     /** Kafka's transactions in a group of the caller's tenant. The caller checks permissions. */

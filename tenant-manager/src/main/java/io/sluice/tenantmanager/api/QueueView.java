@@ -5,10 +5,11 @@ import io.sluice.protocol.QueueOptions;
 import java.util.Map;
 
 /**
- * A queue and how it is set. Immutable.
+ * A queue's id and definition, as the {@link Directory} shows them. Immutable.
  *
- * @param labels what protocols keep about it, and nothing here reads
- * @param lastingId of partition 0 of a stream: new when the stream is made again, but kept by an import
+ * @param labels data that protocol adapters store with the queue; the tenant manager does not interpret it
+ * @param lastingId identifies a stream by its partition 0. It changes when the stream is recreated, but not in an
+ *     import
  * @param version changes with the definition; see {@link QueueAdmin#changeIf}
  */
 public record QueueView(long queueId, QueueOptions options, Map<String, String> labels, long lastingId, long version) {

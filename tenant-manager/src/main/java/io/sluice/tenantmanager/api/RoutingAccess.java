@@ -20,17 +20,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions that exchanges and dead letters need. A permission names an exchange as it names a queue, by its
- * mapped name.
+ * Checks whether an API key may declare exchanges, bindings and policies, set dead-letter routes, and publish to
+ * exchanges. A permission names an exchange like a queue, by its mapped name. Each {@code denied…} method returns the
+ * error text of a refusal, or null.
  */
 public final class RoutingAccess {
     private static final String ANY = FlowAccess.ANY;
 
-    /** Where dead letters go. */
+    /** The options that decide where dead letters go. */
     private static final List<QueueOption<?>> ROUTE =
             List.of(QueueOption.DEAD_LETTER_QUEUE, QueueOption.DEAD_LETTER_EXCHANGE, QueueOption.DEAD_LETTER_KEY);
 
-    /** What makes dead letters of messages that no consumer has failed. */
+    /** The options that can dead-letter messages which no consumer has failed. */
     private static final List<QueueOption<?>> PRESSURE = List.of(
             QueueOption.OVERFLOW,
             QueueOption.MAX_MESSAGES,
@@ -41,7 +42,7 @@ public final class RoutingAccess {
 
     private RoutingAccess() {}
 
-    /** Why the key may not make this change, for people, or null. */
+    /** Checks whether the key has the permissions for a change of an exchange, a binding or a policy. */
     public static @Nullable String denied(Principal key, String group, RoutingChange change) {
         if (change.feature() == FormatFeature.POLICIES) {
             if (!key.permissions().mayManage(group, ANY)) {
@@ -70,7 +71,10 @@ public final class RoutingAccess {
                 : needs(key, "consume", group, source);
     }
 
-    /** Why the key may only repeat this exchange or binding, and not make it; or null. See {@link FlowAccess}. */
+    /**
+     * Checks whether the key may create this exchange or binding; see {@link FlowAccess}. A key that is refused here
+     * may still declare one that exists already.
+     */
     public static @Nullable String deniedAnew(Principal key, String group, RoutingChange change) {
         if (change instanceof RoutingChange.DeclareExchange declare
                 && !declare.exchange().alternate().isEmpty()) {
@@ -89,9 +93,10 @@ public final class RoutingAccess {
     }
 
     /**
-     * Why the key may not name these options for a queue that it manages, or null.
+     * Checks whether the key may name these dead-letter options for a queue that it manages.
      *
-     * @param named by label. A dead-letter key alone is judged as if the queue had the default exchange.
+     * @param named the options by label. A dead-letter routing key without an exchange is checked for the default
+     *     exchange
      */
     public static @Nullable String denied(Principal key, String group, Map<String, ?> named) {
         Object exchange = named.get(QueueOption.DEAD_LETTER_EXCHANGE.label());
@@ -104,8 +109,8 @@ public final class RoutingAccess {
     }
 
     /**
-     * Why the key may not change the options of a queue so, or null. A route that somebody else has set is not this
-     * key's doing, unless the key pushes messages into it.
+     * Checks whether the key may change a queue's options in this way. An existing dead-letter route is checked only if
+     * the change alters it, or forces more messages into it.
      */
     public static @Nullable String deniedAnew(
             Principal key, String group, String queue, QueueOptions before, QueueOptions after) {
@@ -120,10 +125,10 @@ public final class RoutingAccess {
         } else if (!exchange.isEmpty()) {
             return throughExchange(key, group, queue, exchange, after.get(QueueOption.DEAD_LETTER_KEY));
         }
-        return deadLetters.isEmpty() ? null : FlowAccess.deniedRoute(key, group, queue, deadLetters, false);
+        return deadLetters.isEmpty() ? null : FlowAccess.deniedRoute(key, group, queue, deadLetters, /* toExchange= */ false);
     }
 
-    /** Whether the change can make a queue give up messages that wait, or that consumers hold. */
+    /** Returns whether the change can force waiting or unacked messages out of a queue. */
     private static boolean presses(QueueOptions before, QueueOptions after) {
         return differ(PRESSURE, before, after)
                 && Stream.of(
@@ -188,7 +193,9 @@ public final class RoutingAccess {
                 .orElse(null);
     }
 
-    /** Without a fixed key, the default exchange leads to any queue. */
+    /**
+     * Returns the name whose permission a route needs. Without a routing key, the default exchange leads to any queue.
+     */
     private static String target(String exchange, String routingKey) {
         String target = ExchangeSpec.isDefault(exchange) ? routingKey : exchange;
         return target.isEmpty() ? ANY : MappedNames.queue(target);

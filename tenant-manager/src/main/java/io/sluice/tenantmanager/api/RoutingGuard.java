@@ -6,25 +6,34 @@ import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the exchanges and bindings of clients through the checks and the audit log of every change. The gateway sends
- * the command itself, so that it keeps its place among the client's other requests. Safe for any thread.
+ * Checks the permissions for a client's change of an exchange or binding, and records the change in the audit log. The
+ * gateway sends the command to the shard itself, so that it stays in order with the client's other requests. Safe for
+ * any thread.
  */
 @FunctionalInterface
 public interface RoutingGuard {
     /**
-     * Checks a change, has it sent, and records it.
+     * Checks a change, calls the sender, and records the outcome.
      *
      * @param send called before this method returns, unless the key lacks a permission
      */
     Future<Answer> change(QueueAdmin.Caller caller, String group, RoutingChange change, Sender send);
 
-    /** Brings one change to its shard. */
+    /** Sends one change to its shard. */
     @FunctionalInterface
     interface Sender {
-        /** @param onlyRepeats whether the shard is to refuse it as {@code QUOTA_EXCEEDED} if it would make something */
+        /**
+         * @param onlyRepeats whether the shard must refuse the change as {@code QUOTA_EXCEEDED} if it would create
+         *     something
+         */
         Future<Answer> send(boolean onlyRepeats);
 
-        /** A key may repeat a route that it may not make. @param denial why it may not, or null */
+        /**
+         * Sends the change. With a denial, it may only repeat an existing route, and is otherwise refused as
+         * {@code FORBIDDEN}.
+         *
+         * @param denial why the API key may not create the route, or null
+         */
         default Future<Answer> sendUnless(@Nullable String denial) {
             return send(denial != null)
                     .map(answer -> denial != null && answer.refusal() == ErrorCode.QUOTA_EXCEEDED
@@ -34,10 +43,10 @@ public interface RoutingGuard {
     }
 
     /**
-     * What became of a change.
+     * The outcome of a change.
      *
-     * @param refusal null if it was applied
-     * @param changed false if the shard is known to have had it already
+     * @param refusal null if the change was applied
+     * @param changed false if the shard reported that the change had no effect
      */
     record Answer(@Nullable ErrorCode refusal, String message, boolean changed) {
         public static Answer applied(boolean changed) {

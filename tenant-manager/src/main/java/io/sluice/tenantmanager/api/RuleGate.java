@@ -3,26 +3,28 @@ package io.sluice.tenantmanager.api;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Applies one {@link ScopedLimit} that is a rate. Never blocks; safe for any thread. */
+/** The token bucket of one limit rule that is a rate; see {@link ScopedLimit}. Never blocks; safe for any thread. */
 public interface RuleGate {
     ScopedLimit rule();
 
     /** Whether a token stands for a byte, not for a message. */
     boolean countsBytes();
 
-    /** The tokens to take in one step, at least 1. More would cause a long pause. */
+    /** Returns how many tokens the caller should take at a time; at least 1. Taking more would cause a long pause. */
     long stepTokens();
 
-    /** Null if a token is there, else the pause that the caller must make. Takes nothing. */
+    /** Returns how long the caller must pause, or null if a token is available. Takes no tokens. */
     Verdict.@Nullable Paced pause();
 
-    /** Null if the tokens are there or the bucket is full, else the refusal. Takes nothing. */
+    /** Returns a refusal, or null if the tokens are available or the bucket is full. Takes no tokens. */
     Verdict.@Nullable Refused refusal(long tokens);
 
-    /** What to wait for before {@link #refusal}, or null: see {@link Admission.TenantGate#inquirePublish}. */
+    /**
+     * Returns a stage to wait for before {@link #refusal}, or null; see {@link Admission.TenantGate#inquirePublish}.
+     */
     @Nullable
     CompletionStage<Void> inquire(long tokens, long moreTokens);
 
-    /** Takes the tokens, into debt if need be. An observed rate reports the missing ones instead. */
+    /** Takes the tokens, even if that causes a debt. An observed rate reports the missing tokens instead. */
     void take(long tokens);
 }

@@ -12,12 +12,14 @@ public record RuleGates(Map<String, List<RuleGate>> byScope) {
         return byScope.isEmpty();
     }
 
-    /** See {@link LimitScopes}. */
+    /** Returns the gates of one scope; see {@link LimitScopes}. */
     public List<RuleGate> of(String scope) {
         return byScope.getOrDefault(scope, List.of());
     }
 
-    /** Those of a key's messages, apart from the gates of their queues. */
+    /**
+     * Returns the gates of the tenant, the API key and the group. The caller adds the gates of each message's queue.
+     */
     public List<RuleGate> aboveQueues(String key, String group) {
         List<RuleGate> gates = new ArrayList<>(of(LimitScopes.TENANT));
         gates.addAll(of(LimitScopes.KEY + key));

@@ -1,7 +1,8 @@
 package io.sluice.tenantmanager.api;
 
 /**
- * A limit in force beside the tenant's {@link Limits}: one of a group, queue or key, or one that is only observed.
+ * An effective limit rule, which applies in addition to the tenant's {@link Limits}. It limits one group, queue or API
+ * key, or it is only observed, which means that exceeding it is reported but not prevented.
  *
  * @param scope see {@link LimitScopes}
  * @param limit for example {@code publish.messagesPerSecond}

@@ -1,10 +1,10 @@
 package io.sluice.tenantmanager.api;
 
-/** Which of its key's secrets a client has logged in with. */
+/** Which secret of its API key a client has logged in with, while that key is being rotated. */
 public enum SecretAge {
-    /** The key is not being rotated, or the client has used no key. */
+    /** The API key is not being rotated, or the client did not log in with an API key. */
     ONLY,
-    /** The connection ends with this secret. */
+    /** The old secret. The connection is closed when that secret ends. */
     OLD,
     NEW
 }

@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.api;
 import io.sluice.queuegroups.api.TenantCounts;
 import java.util.List;
 
-/** What tenants hold in one shard, told by the node that leads it. Immutable. */
+/** A leader's report of each tenant's stored bytes, unacked messages and counts in one shard. Immutable. */
 public record ShardUsage(int shard, List<Tenant> tenants) {
     public ShardUsage {
         tenants = List.copyOf(tenants);

@@ -8,7 +8,7 @@ public interface StorageKeys {
     /** Whether new bodies are to be encrypted. */
     boolean isEnabled();
 
-    /** Null if the tenant has none, yet or any more. */
+    /** Returns the tenant's storage key, or null if it has not been created yet or has been destroyed. */
     @Nullable
     SecretKey of(long tenantId);
 }

@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tenant as the control shard has it now. Immutable.
+ * A tenant's effective limits, groups and queues, as the {@link Directory} shows them. Immutable.
  *
  * @param account 12 digits that name the tenant to clients of AWS protocols; never changed
- * @param weight share in the fair append, 1–100
- * @param groups by name, with the siblings that hold {@link Partitions}
- * @param rules the limits in force beside {@code limits}
+ * @param weight the tenant's share in the fair queuing of appends, from 1 to 100
+ * @param groups by name, including the sibling groups that contain {@link Partitions}
+ * @param rules the effective limit rules, which apply in addition to {@code limits}
  */
 public record TenantView(
         long tenantId,
@@ -25,10 +25,10 @@ public record TenantView(
         Limits limits,
         Map<String, GroupView> groups,
         List<ScopedLimit> rules) {
-    /** Stands for a tenant that was deleted while a request of its client was open. It has nothing. */
+    /** Returns an empty, suspended view for a tenant that was deleted while a request of its client was open. */
     public static TenantView gone(Principal client) {
-        Limits nothing = new Limits(null, null, null, null, null, 0, 0, 0, 0, 0, 0, false);
-        return new TenantView(client.tenantId(), client.tenant(), "", true, 1, nothing, Map.of(), List.of());
+        Limits nothing = new Limits(null, null, null, null, null, /* connections= */ 0, /* queues= */ 0, /* groups= */ 0, /* storageBytes= */ 0, /* messageBytes= */ 0, /* unackedMessages= */ 0, /* rejectOverRate= */ false);
+        return new TenantView(client.tenantId(), client.tenant(), /* account= */ "", /* suspended= */ true, /* weight= */ 1, nothing, Map.of(), List.of());
     }
 
     /** Returns whether the tenant, or else its plan, has the setting {@code compression: zstd}. */
@@ -56,7 +56,7 @@ public record TenantView(
         return count;
     }
 
-    /** Null unless this is the plain name of a queue with partitions. */
+    /** Returns the partitioner of a queue, or null unless this is the plain name of a queue with partitions. */
     public @Nullable Partitioner partitioner(String group, String queue) {
         GroupView home = groups.get(group);
         QueueView first = home == null ? null : home.queues().get(queue);
@@ -65,7 +65,11 @@ public record TenantView(
                 : Partitioner.of(queue, first.options());
     }
 
-    /** Another partition of a queue, or null while it is not ready for use. @param any one of its partitions */
+    /**
+     * Returns another partition of a queue, or null while it is not ready.
+     *
+     * @param any any partition of the queue
+     */
     public @Nullable QueueId partition(QueueId any, int partition) {
         GroupView own = groups.values().stream()
                 .filter(group -> group.groupId() == any.groupId())
@@ -89,7 +93,7 @@ public record TenantView(
         return groups.values().stream().filter(group -> !Partitions.isSibling(group.name()));
     }
 
-    /** A queue with partitions counts once. */
+    /** Returns the number of queues. A queue with partitions counts once. */
     public long queueCount() {
         return homeGroups().mapToLong(group -> group.queues().size()).sum();
     }

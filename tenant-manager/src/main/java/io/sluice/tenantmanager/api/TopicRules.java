@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MQTT topics that a key may use for one purpose, from permissions such as {@code
- * publish:mqtt/topics:devices/{clientId}/#}. Immutable.
+ * The MQTT topic filters that an API key may publish to, or may consume from. They come from permissions such as
+ * {@code publish:mqtt/topics:devices/{clientId}/#}. Immutable.
  *
- * @param filters the levels of each
+ * @param filters each filter as a list of its levels
  */
 public record TopicRules(List<List<String>> filters) {
-    /** The queue whose keys are a tenant's MQTT topics. */
+    /** The queue whose message keys are a tenant's MQTT topics. */
     public static final QueueAddress QUEUE = new QueueAddress("mqtt", "topics");
 
     public static final TopicRules NONE = new TopicRules(List.of());
@@ -28,7 +28,7 @@ public record TopicRules(List<List<String>> filters) {
         return FORM.matcher(permission).matches();
     }
 
-    /** For a rule, the permission for the whole queue; any other permission as it is. */
+    /** Returns the permission for the whole queue if the argument has a topic filter, and otherwise the argument. */
     public static String withoutFilter(String permission) {
         return FORM.matcher(permission).replaceFirst("$1:mqtt/topics");
     }
@@ -55,7 +55,10 @@ public record TopicRules(List<List<String>> filters) {
                 .toList());
     }
 
-    /** Fills in the variables. A value that is no plain level gets nothing from the filters that name it. */
+    /**
+     * Replaces the variables by a client's values. If a value is not a plain topic level, the filters that use it are
+     * dropped.
+     */
     public TopicRules forClient(String clientId, String keyName) {
 
         Map<String, String> values = Map.of(CLIENT_ID, clientId, KEY, keyName);
@@ -72,7 +75,7 @@ public record TopicRules(List<List<String>> filters) {
         return !level.startsWith("$") && level.chars().noneMatch(c -> c == '/' || c == '+' || c == '#');
     }
 
-    /** Whether a filter names the key, which then stands for one device. */
+    /** Returns whether a filter contains the API key's name as a variable. The key then identifies one device. */
     public boolean namesKey() {
         return filters.stream().anyMatch(levels -> levels.contains(KEY));
     }
@@ -80,7 +83,8 @@ public record TopicRules(List<List<String>> filters) {
     /** Whether one rule matches the topic, or every topic of a valid filter. */
     public boolean covers(String topicOrFilter) {
         for (List<String> levels : filters) {
-            // As text, "+" matches wildcards only. So does "#", but a "+" in its place would allow less.
+            // The argument is matched as plain text, so its "+" and "#" match only wildcards. But a rule's "+" must not
+            // cover a "#", which allows more.
             if (KeySyntax.MQTT.matches(levels, topicOrFilter)
                     && (!topicOrFilter.endsWith(KeyFilter.ALL)
                             || levels.contains(KeyFilter.ALL)

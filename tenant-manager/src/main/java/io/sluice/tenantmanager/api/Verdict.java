@@ -2,9 +2,9 @@ package io.sluice.tenantmanager.api;
 
 import io.sluice.protocol.ErrorCode;
 
-/** What admission says to one request. */
+/** The decision of {@link Admission} about one request. */
 public sealed interface Verdict {
-    /** Go on. */
+    /** The request may proceed. */
     Admitted ADMITTED = new Admitted();
 
     /** Returns whether this is a refusal with the given code. */
@@ -15,21 +15,21 @@ public sealed interface Verdict {
     record Admitted() implements Verdict {}
 
     /**
-     * Taken, but the tenant is over a rate: hold its next one back.
+     * The tenant is over a rate and is throttled: the caller must delay its next request.
      *
-     * @param limit name of the limit, for example {@code publish.messagesPerSecond}
-     * @param waitNs until the debt is paid
-     * @param tokensLeft of that limit, after this was taken; negative while there is a debt
-     * @param perSecond what the limit allows
+     * @param limit the name of the limit, for example {@code publish.messagesPerSecond}
+     * @param waitNs the time until the debt is repaid
+     * @param tokensLeft the tokens in the limit's bucket afterwards; negative while there is a debt
+     * @param perSecond the rate that the limit allows
      */
     record Paced(String limit, long waitNs, long tokensLeft, long perSecond) implements Verdict {}
 
     /**
-     * Refused.
+     * The request is rejected.
      *
-     * @param limit name of the limit, or empty
-     * @param message names the quota, its value and the use
-     * @param retryAfterMs 0 where waiting does not help
+     * @param limit the name of the limit, or empty
+     * @param message the error text, which names the limit, its value and the usage
+     * @param retryAfterMs 0 if a retry does not help
      */
     record Refused(ErrorCode code, String limit, String message, long retryAfterMs) implements Verdict {}
 }

@@ -7,11 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The zones of the nodes that name one. Immutable.
- *
- * @param byNode no value is empty
- */
+/** The zone of each node that has one. A zone is a set of nodes that may fail together. Immutable. */
 public record Zones(Map<String, String> byNode) {
     public static final Zones NONE = new Zones(Map.of());
 
@@ -19,7 +15,7 @@ public record Zones(Map<String, String> byNode) {
         byNode = Collections.unmodifiableMap(new TreeMap<>(byNode));
     }
 
-    /** Empty for a node that names none. */
+    /** Returns the node's zone, or an empty string if it has none. */
     public String of(String node) {
         return byNode.getOrDefault(node, "");
     }
@@ -32,7 +28,7 @@ public record Zones(Map<String, String> byNode) {
         return byNode.keySet().containsAll(nodes);
     }
 
-    /** How many of these nodes are in the zone of that one; 0 if it names none. */
+    /** Returns how many of the {@code others} are in the same zone as {@code node}; 0 if that node has no zone. */
     public int beside(String node, List<String> others) {
         String zone = of(node);
         return zone.isEmpty()
@@ -40,7 +36,9 @@ public record Zones(Map<String, String> byNode) {
                 : (int) others.stream().filter(other -> of(other).equals(zone)).count();
     }
 
-    /** A zone with several of these voters, without which they have no majority; or empty. */
+    /**
+     * Returns a zone that contains several of the voters, and whose loss would leave them without a majority; or empty.
+     */
     public String critical(List<String> voters) {
         return voters.stream()
                 .filter(voter -> beside(voter, voters) >= Math.max(2, (voters.size() + 1) / 2))
@@ -49,7 +47,9 @@ public record Zones(Map<String, String> byNode) {
                 .orElse("");
     }
 
-    /** Up to {@code count} nodes, as evenly over the zones as possible. Earlier candidates are preferred. */
+    /**
+     * Chooses up to {@code count} nodes, spread as evenly as possible over the zones. Earlier candidates are preferred.
+     */
     public List<String> choose(List<String> candidates, int count) {
         List<String> left = new ArrayList<>(candidates);
         List<String> chosen = new ArrayList<>();

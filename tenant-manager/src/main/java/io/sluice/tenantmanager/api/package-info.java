@@ -1,4 +1,4 @@
-/** What other modules may use of the tenant manager. */
+/** The interfaces and values through which other modules use the tenant manager. */
 @NullMarked
 package io.sluice.tenantmanager.api;
 

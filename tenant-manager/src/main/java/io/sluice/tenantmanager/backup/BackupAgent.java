@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the steps of a backup on the logs of this node.
+ * Performs the steps of a backup on this node's logs. {@link Backups} sends the steps over the event bus, from any
+ * node.
  *
  * <p><em>Invariants:</em> a log serves one backup at a time, and its steps run in order. <em>Confined to:</em> the
  * event bus, and one worker for each log.
@@ -44,7 +45,7 @@ final class BackupAgent implements AutoCloseable {
     private final Map<String, Context> workers = new ConcurrentHashMap<>();
     private final Map<String, Use> uses = new ConcurrentHashMap<>();
 
-    /** The names go over the bus. */
+    /** The steps of a backup. Their names are sent between nodes, so never rename one. */
     enum Step {
         PREPARE,
         PAUSE,

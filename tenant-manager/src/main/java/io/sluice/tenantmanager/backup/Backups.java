@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Directs a backup from any node. It keeps no state, so each request may go to another node. Safe for any thread. */
+/**
+ * Coordinates an online backup of all logs, by sending steps to the {@link BackupAgent} of each log's leader. It stores
+ * no state, so each request of a backup may go to another node. Safe for any thread.
+ */
 public final class Backups implements AutoCloseable {
     private static final long STEP_TIMEOUT_MS = 20_000;
     private static final long SHORT_TIMEOUT_MS = 2_000;
@@ -27,7 +30,7 @@ public final class Backups implements AutoCloseable {
     private final ClusterView cluster;
     private final BackupAgent agent;
 
-    /** The part of a backup that one node holds of one log. */
+    /** Identifies one log's part of a backup, and the node that has it. */
     public record Source(String id, String node, String log) {}
 
     /** A step failed; the message names the log and its node. */
@@ -58,7 +61,10 @@ public final class Backups implements AutoCloseable {
         return cluster.nowMs();
     }
 
-    /** Has each leader keep an image of its log, and completes with their descriptions. Not for event loops. */
+    /**
+     * Briefly pauses all logs, so that each leader retains an image of the same moment. Completes with the descriptions
+     * of the images. Do not call it on an event loop.
+     */
     public Future<List<JsonObject>> begin(String id) {
         List<Source> all = cluster.shards().stream()
                 .map(shard -> new Source(id, shard.leader(), shard.name()))
@@ -70,7 +76,7 @@ public final class Backups implements AutoCloseable {
         }
         Map<Boolean, List<Source>> byControl = all.stream()
                 .collect(Collectors.partitioningBy(source -> source.log().equals(ClusterMap.CONTROL)));
-        // Control comes last: its followers act on entries too, and they do not pause.
+        // The control shard pauses last, because its followers also act on entries, and they do not pause.
         return askAll(all, Step.PREPARE)
                 .compose(prepared -> askAll(byControl.getOrDefault(false, List.of()), Step.PAUSE))
                 .compose(shards -> askAll(byControl.getOrDefault(true, List.of()), Step.PAUSE))
@@ -102,7 +108,10 @@ public final class Backups implements AutoCloseable {
         return ask(source, Step.READ, JsonObject.of("file", file, "offset", offsetBytes));
     }
 
-    /** Never fails: a node that does not answer releases its files when they expire. */
+    /**
+     * Releases the backup's files on all nodes. It never fails, because a node that does not respond releases them when
+     * they expire.
+     */
     public Future<Void> release(String id) {
         return tellNodes(id, Step.RELEASE);
     }

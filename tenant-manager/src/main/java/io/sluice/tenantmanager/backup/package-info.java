@@ -1,4 +1,4 @@
-/** Takes an image of all logs at one moment, and serves its files from the nodes that hold them. */
+/** Takes an image of all logs at one moment, and serves its files from the nodes that store them. */
 @NullMarked
 package io.sluice.tenantmanager.backup;
 

@@ -16,14 +16,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Groups of one tenant in one shard that move together.
+ * One tenant's groups in one shard, which a rebalance moves together.
  *
- * @param spreads one name for each set of bundles that should lie in different shards, and includes this one
- * @param movable false while something else places the tenant's groups
+ * @param spreads the names of the sets to which this bundle belongs. Bundles of the same set should be in different
+ *     shards
+ * @param movable false while another move or placement of the tenant is under way, or a group is not ready
  */
 record GroupBundle(
         String tenant, List<GroupRecord> groups, int shard, GroupLoad load, Set<String> spreads, boolean movable) {
-    /** @param split whether each group moves alone, which siblings always do */
+    /**
+     * Divides a tenant's groups into bundles.
+     *
+     * @param split whether each group moves alone, as sibling groups always do
+     */
     static List<GroupBundle> of(
             TenantRecord tenant, Function<GroupRecord, GroupLoad> loads, boolean split, boolean movable) {
         Map<String, List<GroupRecord>> together = new LinkedHashMap<>();
@@ -42,7 +47,10 @@ record GroupBundle(
                 .toList();
     }
 
-    /** A group's queues with equally many partitions lie in the same siblings, so they share a name. */
+    /**
+     * Returns the sets of a bundle. A group's queues with equally many partitions use the same siblings, so they form
+     * one set.
+     */
     private static Set<String> spreads(String tenant, List<GroupRecord> groups, boolean split) {
         Set<String> names = new HashSet<>();
         for (GroupRecord group : groups) {

@@ -16,9 +16,10 @@ import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 
 /**
- * Plans which groups move, among the general shards and among the keep shards. Pure.
+ * Plans the group moves of a rebalance. Groups move among the general shards, and separately among the keep shards. It
+ * changes nothing.
  *
- * @param roomBytes how much more each shard may store; negative if it takes no groups
+ * @param roomBytes how much more each shard may store; negative if it accepts no groups
  */
 public record GroupPlanner(ControlState state, Function<GroupRecord, GroupLoad> loads, IntToLongFunction roomBytes) {
     /** Why a group moves. */
@@ -32,23 +33,23 @@ public record GroupPlanner(ControlState state, Function<GroupRecord, GroupLoad> 
     public record Move(PlacementCommand.GroupTarget target, long storedBytes, Reason reason) {}
 
     /**
-     * The moves, sorted by tenant.
+     * Returns the moves, sorted by tenant.
      *
      * @param splitTenants whether groups of a tenant that share a shard may be separated
      */
     public List<Move> plan(boolean splitTenants) {
         Placements placements = state.placements();
-        Set<String> held = new HashSet<>();
-        state.tasks().values().stream().filter(ShardTask::moves).forEach(task -> held.add(task.tenant()));
+        Set<String> busyTenants = new HashSet<>();
+        state.tasks().values().stream().filter(ShardTask::moves).forEach(task -> busyTenants.add(task.tenant()));
         placements.tasks().forEach((tenant, task) -> {
             if (!task.rebalances()) {
-                held.add(tenant);
+                busyTenants.add(tenant);
             }
         });
         List<GroupBundle> bundles = new ArrayList<>();
         state.tenants()
                 .forEach((name, tenant) ->
-                        bundles.addAll(GroupBundle.of(tenant, loads, splitTenants, !held.contains(name))));
+                        bundles.addAll(GroupBundle.of(tenant, loads, splitTenants, !busyTenants.contains(name))));
         List<Move> moves = new ArrayList<>();
         for (ShardRole role : List.of(ShardRole.GENERAL, ShardRole.KEEP)) {
             List<Integer> shards = placements.having(role, state.cluster().usableShards());

@@ -16,11 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The control state together with what the nodes report. Safe for any thread. */
+/**
+ * Combines the control state with the nodes' live reports, to decide whether replicas should move and whether the loss
+ * of a zone would stop a log. Safe for any thread.
+ */
 public record NodeSurvey(ControlState state, ClusterView cluster) {
     private static final int NAMES_SHOWN = 5;
 
-    /** As the nodes name them now. A node that was not heard keeps the zone that is on record. */
+    /** Returns the zones that the nodes report now. A node without a report keeps its recorded zone. */
     public Zones zones() {
         ClusterMap map = state.cluster();
         Map<String, String> named = new HashMap<>();
@@ -33,7 +36,10 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
         return new Zones(named);
     }
 
-    /** Zones begin to count when all nodes name one. Before that, replicas would move again after each restart. */
+    /**
+     * Creates a planner for the current nodes. It uses zones only once all nodes have one, because replicas would
+     * otherwise move again after each node's restart.
+     */
     public ReplicaPlanner planner() {
         ClusterMap map = state.cluster();
         Map<String, Integer> room = new HashMap<>();
@@ -45,7 +51,10 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
         return new ReplicaPlanner(map, state.placements(), count ? zones : Zones.NONE, room);
     }
 
-    /** Why replicas should not move now, or empty. A log must be formed by its first holders before others take it. */
+    /**
+     * Returns why replicas should not move now, or empty. A log must be formed by its first holders before other nodes
+     * join it.
+     */
     public String obstacle() {
         Stream<String> unstarted = state.cluster().members().stream()
                 .filter(member -> member.version() == 0)
@@ -63,7 +72,10 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
                 .orElse("");
     }
 
-    /** For each shard, its part of half the free disk of its fullest holder. */
+    /**
+     * Returns how much more a shard may store: half the free disk of a holder, divided by that holder's shards, for the
+     * fullest holder.
+     */
     public long roomBytes(ClusterMap map, int shard) {
         return cluster.nodes().stream()
                 .filter(node ->
@@ -73,7 +85,7 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
                 .orElse(Long.MAX_VALUE / 2);
     }
 
-    /** Present if nodes name zones, and the cluster might not outlast the loss of one. */
+    /** Returns a warning if nodes have zones, and the cluster might not survive the loss of one zone. */
     public Optional<Finding> finding() {
         ClusterMap map = state.cluster();
         Zones zones = zones();
@@ -103,7 +115,7 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
 
     private String remedy(Zones zones) {
         if (Set.copyOf(zones.byNode().values()).size() < 3) {
-            return "A majority outlasts any zone only with three zones. Add nodes in another one.";
+            return "Only a cluster with three zones survives the loss of any zone. Add nodes in another zone.";
         }
         return state.has(FormatFeature.PLANNED_REPLICAS)
                 ? "Replicas move by themselves, unless a placement names their nodes."
@@ -121,7 +133,10 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
                 + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");
     }
 
-    /** The plan that needs no operator: a further round, new zones, or a log that need not depend on one zone. */
+    /**
+     * Returns a replica plan that should run without an operator: the next round of a change, a change of zones, or a
+     * move that makes a log independent of one zone.
+     */
     public Optional<ReplicaPlan> duePlan() {
         ReplicaPlanner planner = planner();
         ClusterMap map = planner.map();

@@ -12,20 +12,24 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Plans which nodes hold and lead the logs: first different zones, then equal numbers of replicas, then of leaders.
- * Pure.
+ * Plans which nodes replicate and lead each log. Its goals, in order, are different zones, equal numbers of replicas,
+ * and equal numbers of leaders. A plan has several rounds if a shard needs more than one new holder. It changes
+ * nothing.
  *
- * @param room how many shards fit each node that can take a replica now
+ * @param room the maximum number of shards of each node that can accept a replica now
  */
 public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> room) {
     private static final int FEW_VOTERS = 3;
 
-    /** The next round for the nodes as they are. */
+    /** Returns the next round for the current nodes. */
     public ReplicaPlan next() {
         return plan(map, false);
     }
 
-    /** In a cluster with zones, the node gets its share in a later round, when its zone is known. */
+    /**
+     * Returns the first round for adding a node. In a cluster with zones, the node gets its replicas in a later round,
+     * once its zone is known.
+     */
     public ReplicaPlan adding(String node, int maxShards) {
         Map<String, Integer> with = new HashMap<>(room);
         with.put(node, maxShards);
@@ -36,7 +40,7 @@ public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones,
         return plan(map.placed(map.replicas(), node), false);
     }
 
-    /** The cluster after all rounds. */
+    /** Returns the cluster map after all rounds. */
     public ClusterMap outcome() {
         ClusterMap now = map;
         for (ReplicaPlan round = round(now); round.changes(now); round = round(now)) {
@@ -61,7 +65,10 @@ public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones,
                 ReplicaPlan.basisOf(map, placements), holders, voters(from, takers.keySet()), zones, false);
     }
 
-    /** Voters keep their votes where the zones allow. Three are better than five that depend on one zone. */
+    /**
+     * Chooses the control shard's voters, and keeps the present ones where the zones allow. It prefers three voters to
+     * five that depend on one zone.
+     */
     private List<String> voters(ClusterMap from, Set<String> takers) {
         List<String> present = from.layout() == null ? map.controlVoters() : from.controlVoters();
         List<String> ranked = from.staying().stream()

@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Works out the holders of the data shards for one {@link ReplicaPlan}.
+ * Computes the holders of the data shards for one {@link ReplicaPlan}, by greedy steps that each move one replica.
  *
- * <p><i>Invariants:</i> it replaces at most one holder of a shard, and leaves pinned shards alone. Unless a node
- * leaves, each step improves the zones, or keeps them and evens out the nodes; so rounds come to an end. <i>Confined
- * to:</i> one thread, used once.
+ * <p><i>Invariants:</i> it replaces at most one holder of a shard, and never changes a pinned shard. Unless a node
+ * leaves, each step spreads a shard over more zones, or keeps its zones and evens out the nodes. So the rounds
+ * terminate. <i>Confined to:</i> one thread, used once.
  */
 final class ReplicaRound {
     private final ClusterMap map;
@@ -30,13 +30,13 @@ final class ReplicaRound {
     private final List<List<String>> holders = new ArrayList<>();
     private final List<Integer> unpinned = new ArrayList<>();
     private final Set<Integer> changed = new HashSet<>();
-    private final Map<String, Integer> heldCounts = new HashMap<>();
+    private final Map<String, Integer> replicaCounts = new HashMap<>();
     private final Map<String, Integer> ledCounts = new HashMap<>();
 
     /** A replica, or a leadership, goes from one node to another. */
     private record Step(int shard, String from, String to) {}
 
-    /** @param room how many shards fit each node that can take a replica, in a fixed order */
+    /** @param room the maximum number of shards of each node that can accept a replica, in a fixed order */
     ReplicaRound(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> room) {
         this.map = map;
         this.zones = zones;
@@ -82,7 +82,7 @@ final class ReplicaRound {
                     nodes.stream()
                             .map(from -> new Step(shard, from, to))
                             .filter(step ->
-                                    gap(heldCounts, step) > 1 ? zoneGain(step) >= 0 : crowded && zoneGain(step) > 0)
+                                    gap(replicaCounts, step) > 1 ? zoneGain(step) >= 0 : crowded && zoneGain(step) > 0)
                             .forEach(useful::add);
                 }
             }
@@ -90,10 +90,13 @@ final class ReplicaRound {
         return useful.stream().max(byGain());
     }
 
-    /** Of equal steps, one that takes a leadership along is best if that evens out the leaders, and worst otherwise. */
+    /**
+     * Orders steps by their gain in zones, and then in replicas. Among equal steps, one that also moves a leadership is
+     * best if that evens out the leaders, and worst otherwise.
+     */
     private Comparator<Step> byGain() {
         return Comparator.comparingInt(this::zoneGain)
-                .thenComparingInt(step -> gap(heldCounts, step))
+                .thenComparingInt(step -> gap(replicaCounts, step))
                 .thenComparingInt(step -> leads(step.from(), step.shard()) ? 2 * gap(ledCounts, step) - 3 : 0);
     }
 
@@ -104,7 +107,10 @@ final class ReplicaRound {
         return zones.beside(step.from(), others) - zones.beside(step.to(), others);
     }
 
-    /** Searches a chain of hand-overs that ends at a node with at least two leaderships fewer, and performs it. */
+    /**
+     * Searches for a chain of leadership transfers from this node to one that leads at least two shards fewer, and
+     * applies it. Returns whether it found one.
+     */
     private boolean passLeadership(String first) {
         Map<String, Step> reachedBy = new HashMap<>();
         Deque<String> open = new ArrayDeque<>(List.of(first));
@@ -134,7 +140,7 @@ final class ReplicaRound {
     }
 
     private boolean hasRoom(String node) {
-        return heldCounts.getOrDefault(node, 0) < room.getOrDefault(node, 0);
+        return replicaCounts.getOrDefault(node, 0) < room.getOrDefault(node, 0);
     }
 
     private static int gap(Map<String, Integer> counts, Step step) {
@@ -153,7 +159,7 @@ final class ReplicaRound {
     }
 
     private void count(int shard, int sign) {
-        holders.get(shard).forEach(node -> heldCounts.merge(node, sign, Integer::sum));
+        holders.get(shard).forEach(node -> replicaCounts.merge(node, sign, Integer::sum));
         ledCounts.merge(holders.get(shard).get(0), sign, Integer::sum);
     }
 }

@@ -8,7 +8,10 @@ import io.vertx.core.Vertx;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the plans for replicas that are due, while this node leads the control shard. Safe for any thread. */
+/**
+ * Checks once a second whether a replica plan is due, and proposes it, while this node leads the control shard. Safe
+ * for any thread.
+ */
 public final class ReplicaUpkeep implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
     private static final long EVERY_MS = 1_000;
@@ -39,7 +42,7 @@ public final class ReplicaUpkeep implements AutoCloseable {
                         .orElseGet(Future::succeededFuture))
                 .onComplete(done -> planning = false)
                 .onFailure(
-                        failure -> LOG.warn("replicas were not placed, which is tried again: {}", failure.toString()));
+                        failure -> LOG.warn("could not place replicas, and will retry: {}", failure.toString()));
     }
 
     @Override

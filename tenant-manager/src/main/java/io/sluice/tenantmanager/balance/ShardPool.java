@@ -15,22 +15,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances the groups of the shards with one role: first it spreads partitions, then traffic and stored bytes.
+ * Balances groups among the shards of one role, by greedy steps that each move one {@link GroupBundle}. It first
+ * spreads the partitions of each queue, and then evens out traffic and stored bytes.
  *
- * <p><i>Invariants:</i> each step leaves fewer pairs of a queue's partitions in one shard, or as many and a lower sum
- * of the squared loads. So it ends, and finds no step in its own result. <i>Confined to:</i> one thread, used once.
+ * <p><i>Invariants:</i> each step leaves fewer pairs of a queue's partitions in one shard, or as many pairs and a lower
+ * sum of the squared loads. So it terminates, and finds no further step in its own result. <i>Confined to:</i> one
+ * thread, used once.
  */
 final class ShardPool {
     /** Differences below this share of a shard's load justify no step. */
     private static final double TOLERANCE = 0.05;
-    /** All steps together must take this share off some shard. Figures that only waver stay below it. */
+    /** All steps together must take this share of the load off some shard. Mere fluctuations stay below it. */
     private static final double MIN_RELIEF = 0.15;
 
     private final Map<Integer, Shard> shards = new TreeMap<>();
     private final List<Placed> placed = new ArrayList<>();
     private GroupLoad total = GroupLoad.NONE;
 
-    /** Where a bundle is to be. The reason counts only if that is another shard than its own. */
+    /** The planned shard of a bundle. The reason matters only if the bundle moves. */
     record Placed(GroupBundle bundle, int shard, GroupPlanner.Reason reason) {}
 
     private enum Measure {
@@ -72,7 +74,7 @@ final class ShardPool {
             }
         }
 
-        /** How often the bundle would meet others here from which it should be apart. */
+        /** Counts the bundles in this shard from which the given bundle should be apart, once for each shared set. */
         int clashes(GroupBundle bundle) {
             return bundle.spreads().stream()
                     .mapToInt(name -> spreadCounts.getOrDefault(name, 0))
@@ -95,7 +97,7 @@ final class ShardPool {
         placed.sort(Comparator.comparingDouble(each -> -cost(each.bundle(), total)));
     }
 
-    /** The bundles that move. */
+    /** Returns the bundles that move. Moves for load are included only if they relieve some shard enough. */
     List<Placed> balance() {
         List<Placed> spread = improve(false);
         List<GroupLoad> before = loads();
@@ -138,7 +140,10 @@ final class ShardPool {
                 : new Placed(bundle, best.number, relieved == null ? GroupPlanner.Reason.PARTITIONS : relieved.reason);
     }
 
-    /** What the step takes off a shard that has too much of it, or null. Neither shard counts the bundle. */
+    /**
+     * Returns the measure in which the move relieves an overloaded shard, or null. The loads of both shards exclude the
+     * bundle.
+     */
     private @Nullable Measure relief(GroupBundle bundle, Shard from, Shard to) {
         if (cost(bundle, to.load) >= cost(bundle, from.load)) {
             return null;
@@ -154,7 +159,10 @@ final class ShardPool {
         return null;
     }
 
-    /** Rises with the sum of the squared shares of all shards, if the bundle joins that load. */
+    /**
+     * Returns a value that is proportional to the rise in the sum of the squared load shares, if the bundle joins that
+     * load.
+     */
     private double cost(GroupBundle bundle, GroupLoad beside) {
         double sum = 0;
         for (Measure measure : Measure.values()) {
@@ -164,7 +172,10 @@ final class ShardPool {
         return sum;
     }
 
-    /** Compares by rank, since nothing is gained where two shards only exchange their loads. */
+    /**
+     * Returns whether an overloaded shard is relieved enough. It compares by rank, because two shards that swap their
+     * loads gain nothing.
+     */
     private boolean isRelieved(Measure measure, List<GroupLoad> before) {
         long[] was = before.stream().mapToLong(measure::of).sorted().toArray();
         long[] is = loads().stream().mapToLong(measure::of).sorted().toArray();

@@ -50,11 +50,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control shard as a pure function: the same entries give the same state and the same results on every replica. No
- * clock, no random, no IO.
+ * The deterministic state machine of the control shard: it applies each entry of the control log to the
+ * {@link ControlState}. The same entries give the same state and results on every replica, so it uses no clock, no
+ * randomness and no IO.
  *
- * <p>A command is decided as a whole on a {@link ChangeSet} before anything is altered. So a refused one changes only
- * the audit log. <i>Confined to:</i> {@link #apply} to the apply thread; {@link #preview} may run on any thread.
+ * <p>The classes in {@code rules} decide a command as a whole, on a {@link ChangeSet}, before the state changes. A
+ * refused command therefore changes only the audit log. The texts of refusals and changes are stored there, so they are
+ * replicated state.
+ *
+ * <p><i>Confined to:</i> {@link #apply} runs on the apply thread; {@link #preview} may run on any thread.
  */
 public final class ControlMachine {
     private final ControlState state;
@@ -64,8 +68,9 @@ public final class ControlMachine {
     }
 
     /**
-     * @param result the outcome
-     * @param tenants names of the tenants that look different now
+     * The outcome of an entry.
+     *
+     * @param tenants the names of the tenants that it has changed
      */
     public record Applied(ControlResult result, List<String> tenants) {}
 
@@ -92,7 +97,7 @@ public final class ControlMachine {
         }
         if (entry.command() instanceof ControlCommand.ConfirmTasks confirm) {
             Confirmations.Outcome outcome = Confirmations.apply(state, confirm.tasks());
-            return new Applied(new Done(false, null, List.of(), outcome.newTasks(), index), outcome.tenants());
+            return new Applied(new Done(/* created= */ false, null, List.of(), outcome.newTasks(), index), outcome.tenants());
         }
         ChangeSet pending = new ChangeSet(state, index, state.counters().timeMs(), entry.who());
         Refused refused = decide(pending, entry.command(), entry.clientMade());
@@ -116,25 +121,30 @@ public final class ControlMachine {
     }
 
     private static Applied recorded(long index) {
-        return new Applied(new Done(false, null, List.of(), List.of(), index), List.of());
+        return new Applied(new Done(/* created= */ false, null, List.of(), List.of(), index), List.of());
     }
 
-    /** Why the command must not be logged now, since a node of an older release could not read it; else null. */
+    /**
+     * Refuses a command that a node of an older release could not read from the log. Returns null if it may be logged.
+     */
     public @Nullable Refused refuseNewer(ControlCommand command) {
         return ClusterRules.refuseNewer(command.since(), state.cluster());
     }
 
-    /** What the command would do now; changes nothing. */
+    /** Returns the result that the command would have now. Changes nothing. */
     public ControlResult preview(ControlCommand command) {
         return preview(command, null, "");
     }
 
-    /** The same, with the bounds that also count what clients have made. */
+    /**
+     * Like {@link #preview(ControlCommand)}, and also checks the quotas that count temporary queues and clients'
+     * subscriptions.
+     */
     public ControlResult preview(ControlCommand command, @Nullable ClientMade clientMade, String who) {
         return preview(command, clientMade, who, Set.of());
     }
 
-    /** The same, if the offers and links in {@code unshared} were removed. */
+    /** Previews a command as if the offers and links in {@code unshared} had been removed. */
     public ControlResult preview(
             ControlCommand command, @Nullable ClientMade clientMade, String who, Set<String> unshared) {
         Refused newer = refuseNewer(command);
@@ -268,7 +278,10 @@ public final class ControlMachine {
         return new ArrayList<>(names);
     }
 
-    /** Repeated by nodes or programs on their own, so only changes are recorded. */
+    /**
+     * Returns whether nodes or programs repeat this command by themselves. It is then audited only if it changes
+     * something.
+     */
     private static boolean isRoutine(ControlCommand command) {
         return command instanceof NodeCommand.EnterNode
                 || command instanceof ImportStep.ImportKeys

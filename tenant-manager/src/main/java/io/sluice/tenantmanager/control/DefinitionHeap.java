@@ -23,15 +23,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the definitions of tenants to the heap account, and asks it before a command adds to them. Safe for any
- * thread.
+ * Charges the heap of tenants' definitions to the heap account, and refuses a command whose definitions would not fit.
+ *
+ * <p>A command's growth is charged as an <em>advance</em> before it is logged, so that concurrent commands cannot
+ * exceed the limit together. The advance ends when the control state and the shards have charged the real use. Safe for
+ * any thread.
  */
 public final class DefinitionHeap {
-    /** Holds the advances for tenants that are being made. */
+    /** The account that is charged with the advances for tenants that are being created. */
     private static final long NEW_TENANTS = 0;
-    /** Holds nothing. */
+    /** An account to which nothing is ever charged. */
     private static final long NOBODY = -1;
-    /** Less than a queue. A tenant that holds too much must be able to set a bound, or to replace a key. */
+    /**
+     * A growth up to this size, which is less than a queue, is allowed. A tenant over its heap limit must be able to
+     * set a queue's limit, or to replace an API key.
+     */
     private static final int ALWAYS_ALLOWED_BYTES = 2_000;
 
     private static final int FEW_QUEUES = 100;
@@ -39,26 +45,26 @@ public final class DefinitionHeap {
     private final ControlState state;
     private final ControlMachine machine;
     private final HeapAccount account;
-    /** By name; confined to the apply thread. */
+    /** The current charge of each tenant, by name. Confined to the apply thread. */
     private final Map<String, Charge> charges = new HashMap<>();
     /** The part of the account that is charged in advance, by tenant id. */
     private final Map<Long, Long> advances = new ConcurrentHashMap<>();
-    /** For the records of deleted queues, groups and keys; confined to the apply thread. */
+    /** The current charge for soft-deleted queues, groups and API keys. Confined to the apply thread. */
     private long keptCharge;
 
     private record Charge(long tenantId, long bytes) {}
 
     /**
-     * What a command would add.
+     * The heap that a command would add.
      *
-     * @param refused why it must not be logged, or null
+     * @param refused why the command must not be logged, or null
      */
     public record Growth(
             long tenantId,
             long controlBytes,
             long shardBytes,
             @Nullable Refused refused) {
-        private static final Growth NONE = new Growth(NOBODY, 0, 0, null);
+        private static final Growth NONE = new Growth(NOBODY, /* controlBytes= */ 0, /* shardBytes= */ 0, null);
     }
 
     public DefinitionHeap(ControlState state, ControlMachine machine, HeapAccount account) {
@@ -67,7 +73,7 @@ public final class DefinitionHeap {
         this.account = account;
     }
 
-    /** These tenants have changed, come or gone. Called on the apply thread. */
+    /** Updates the charges of tenants that were changed, created or deleted. Called on the apply thread. */
     public void count(Collection<String> names) {
         long keptNow = state.offboarding().items().heapBytes()
                 + state.offboarding().keys().heapBytes();
@@ -89,14 +95,14 @@ public final class DefinitionHeap {
         }
     }
 
-    /** The state was replaced. Called on the apply thread. */
+    /** Updates all charges after the state was replaced. Called on the apply thread. */
     public void countAll() {
         count(List.copyOf(charges.keySet()));
         count(state.tenants().keySet());
     }
 
     /**
-     * The heap that the tenant takes once it is deleted, when its clients and its in-memory groups are gone.
+     * Returns the heap that the tenant takes while it is soft-deleted, without its clients and its in-memory groups.
      *
      * @param reportedBytes its heap in the shards, if this node does not replicate all of them; else 0
      */
@@ -112,12 +118,12 @@ public final class DefinitionHeap {
         return controlBytes + Math.max(Math.max(shardBytes, reportedBytes), DefinitionSizes.inShards(tenant));
     }
 
-    /** Returns the advances for tenants that were just created. Their own ids hold the same heap. */
+    /** Returns the advances for tenants that were just created. The same heap is also charged to their own ids. */
     public long advancedForNewTenantsBytes() {
         return advances.getOrDefault(NEW_TENANTS, 0L);
     }
 
-    /** Charges nothing. */
+    /** Computes the heap that a command would add, and whether that fits. Charges nothing. */
     public Growth growth(ControlCommand command) {
         if (command instanceof ImportStep.BeginImport begin) {
             return growth(begin.tenant().withName(begin.target()));
@@ -129,8 +135,8 @@ public final class DefinitionHeap {
         }
         ControlResult preview = machine.preview(command);
         if (preview instanceof Refused refused) {
-            // In the log it might succeed, behind a command that is still on its way.
-            return ample || named <= FEW_QUEUES ? Growth.NONE : new Growth(NOBODY, 0, 0, refused);
+            // The command might still succeed in the log, after another command that is in flight.
+            return ample || named <= FEW_QUEUES ? Growth.NONE : new Growth(NOBODY, /* controlBytes= */ 0, /* shardBytes= */ 0, refused);
         }
         return growth(Objects.requireNonNull(((Done) preview).tenant()));
     }
@@ -163,10 +169,13 @@ public final class DefinitionHeap {
         String message = "the nodes have no memory for " + after.queueCount() + " queues of tenant '" + after.name()
                 + "' with their subscriptions, labels and keys: delete some, or have the operator raise SLUICE_HEAP"
                 + (before == null ? "" : account.deletionAdvice(before.id()));
-        return new Growth(NOBODY, 0, 0, Refused.quota("queues", message));
+        return new Growth(NOBODY, /* controlBytes= */ 0, /* shardBytes= */ 0, Refused.quota("queues", message));
     }
 
-    /** Many small changes of labels, subscriptions or keys would add up. */
+    /**
+     * Returns whether the change is one that cannot accumulate, unlike many small additions of labels, subscriptions or
+     * API keys.
+     */
     private static boolean cannotAddUp(TenantRecord before, TenantRecord after) {
         return DefinitionSizes.textBytes(after) <= DefinitionSizes.textBytes(before)
                 && (after.keys().size() <= Bounds.FEW_KEYS_PER_TENANT
@@ -174,7 +183,7 @@ public final class DefinitionHeap {
                                 <= before.keyTable().totals().heapBytes());
     }
 
-    /** As {@link #growth}, and charges it as an advance. */
+    /** Like {@link #growth}, and charges the result as an advance. */
     public Growth reserve(ControlCommand command) {
         // Other commands must not wait for the preview of a large tenant.
         return mayGrow(command) || command instanceof ImportStep.BeginImport ? reserveAlone(command) : Growth.NONE;
@@ -186,19 +195,19 @@ public final class DefinitionHeap {
         return growth;
     }
 
-    /** The command has its outcome. */
+    /** Ends the advance for the control state, once the command has been applied or has failed. */
     public void logged(Growth growth) {
         advance(growth.tenantId, -growth.controlBytes);
     }
 
-    /** The shards have counted what it made. */
+    /** Ends the advance for the shards, once they have charged the new definitions themselves. */
     public void counted(Growth growth) {
         advance(growth.tenantId, -growth.shardBytes);
     }
 
     private void advance(long tenantId, long bytes) {
         if (bytes != 0) {
-            advances.merge(tenantId, bytes, (held, added) -> held + added == 0 ? null : held + added);
+            advances.merge(tenantId, bytes, (sum, added) -> sum + added == 0 ? null : sum + added);
             account.charge(tenantId, HeapUse.QUEUES, bytes);
         }
     }

@@ -37,8 +37,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Control log entries as bytes: JSON, because the control log is small and is read by people when something went wrong.
- * The form is {@code {"v":1,"type":"PUT_TENANT","timeMs":…,"who":…,"from":…,"requestId":…,"body":{…}}}.
+ * Encodes and decodes the entries of the control log. They are JSON, because that log is small and people read it when
+ * something has gone wrong. The layout is {@code
+ * {"v":1,"type":"PUT_TENANT","timeMs":…,"who":…,"from":…,"requestId":…,"body":{…}}}.
  *
  * <p>{@code v} is the {@link FormatVersion} that a reader must know. Unknown fields, types and values are errors: a
  * replica that skipped one would drift from the others. So a new field is null, and not written, until it is used, and
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntryCodec {
     private final ObjectMapper mapper = mapper();
 
-    /** Types by the names that stand in the log: never rename one. */
+    /** The command types. Their names are stored in the log, so never rename one. */
     enum Type {
         PUT_TENANT(ControlCommand.PutTenant.class),
         SUSPEND_TENANT(ControlCommand.SuspendTenant.class),
@@ -132,7 +133,7 @@ public final class EntryCodec {
         }
     }
 
-    /** The log form. */
+    /** The JSON layout of an entry. */
     private record Form(
             int v,
             Type type,

@@ -8,14 +8,24 @@ import io.sluice.tenantmanager.control.state.ControlEntry;
 import io.sluice.tenantmanager.control.state.ControlState;
 import java.util.List;
 
-/** Gives the control state other nodes. It changes the state without entries, so a new snapshot must follow. */
+/**
+ * Replaces the cluster's nodes in the control state, for a restore or a recovery onto other nodes. It changes the state
+ * without log entries, so a new snapshot must follow.
+ */
 public final class MembershipReset {
-    /** Ids and revisions are log indexes. Those that the lost end of the log gave out must not come again. */
+    /**
+     * The jump of the log index. Ids and revisions are log indexes, and those from the lost end of the log must not be
+     * reused.
+     */
     private static final long INDEX_GAP = 1 << 24;
 
     private MembershipReset() {}
 
-    /** The nodes get new numbers, so the shards give up all former clients. @param nodes sorted ids */
+    /**
+     * Forms the cluster again. The nodes get new numbers, so the shards end all former clients.
+     *
+     * @param nodes the sorted ids
+     */
     public static void apply(
             ControlState state,
             List<String> nodes,
@@ -30,10 +40,7 @@ public final class MembershipReset {
                         List.of(),
                         List.of(),
                         List.of(),
-                        "",
-                        List.of(),
-                        false,
-                        null)
+                        /* leaving= */ "", List.of(), /* forming= */ false, /* layout= */ null)
                 .formed(nodes, before.replicas().size(), replicaCount);
         for (String node : nodes) {
             map = map.started(node, 0, secretIds);
@@ -42,7 +49,7 @@ public final class MembershipReset {
         state.placements()
                 .shards()
                 .forEach((shard, use) -> state.placements(
-                        state.placements().with(shard, new Placements.Assignment(use.role(), use.tenant(), false))));
+                        state.placements().with(shard, new Placements.Assignment(use.role(), use.tenant(), /* pinned= */ false))));
         state.advance(state.lastIndex() + INDEX_GAP, state.timeMs());
         long timeMs = Math.max(state.timeMs(), nowMs);
         state.recordAt(timeMs, new ControlEntry(timeMs, AuditRecord.NODES, "", "", note), note.details(), "done");

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Puts records of an archive into the control state as they are. Its sender has checked them, has given them ids of
- * this entry, and writes the definitions to the data shards itself.
+ * The command that puts an archive's plans, tenants and audit records into the control state unchanged. Its sender has
+ * validated them, has given them ids of this entry, and writes the definitions to the data shards itself.
  *
- * <p>It leaves no audit record of its own: one for each tenant would displace those that it brings.
+ * <p>It leaves no audit record of its own, because one for each tenant would evict the restored records.
  */
 public record Restore(List<Plan> plans, List<TenantRecord> tenants, List<AuditRecord> audit) implements ControlCommand {
     @Override
@@ -40,6 +40,6 @@ public record Restore(List<Plan> plans, List<TenantRecord> tenants, List<AuditRe
             names.add(tenant.name());
         }
         audit.forEach(state::restore);
-        return new ControlMachine.Applied(new ControlResult.Done(true, null, List.of(), List.of(), index), names);
+        return new ControlMachine.Applied(new ControlResult.Done(/* created= */ true, null, List.of(), List.of(), index), names);
     }
 }

@@ -12,7 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * The control state as a file: a line {@code sluice-control <form> <CRC32C of the rest, hex>}, then the state as JSON.
+ * Writes and reads the snapshot of the control state. The file has a line
+ * {@code sluice-control <layout> <CRC32C of the rest, hex>}, followed by the state as JSON.
  */
 public final class SnapshotFile {
     private static final String NAME = "control.snapshot";
@@ -21,13 +22,13 @@ public final class SnapshotFile {
 
     private final ObjectMapper mapper = EntryCodec.mapper();
 
-    /** The state's picture now; quick. The answer writes it into a directory later, on any thread. */
+    /** Captures the current state, which is quick. The result writes it into a directory later, on any thread. */
     public Writer capture(ControlState state) {
         ControlState.Image image = state.image();
         return directory -> write(image, directory);
     }
 
-    /** Writes a captured picture. */
+    /** Writes a captured state. */
     @FunctionalInterface
     public interface Writer {
         void write(Path directory) throws IOException;
@@ -54,9 +55,9 @@ public final class SnapshotFile {
     }
 
     /**
-     * Replaces the whole state by what {@link #capture} wrote there.
+     * Replaces the whole state by the snapshot in that directory.
      *
-     * @throws IOException that names the file when it is not what was written
+     * @throws IOException if the file is damaged; the message names the file
      */
     public void restore(ControlState state, Path directory) throws IOException {
         Path path = directory.resolve(NAME);
@@ -66,7 +67,7 @@ public final class SnapshotFile {
         }
         String head = new String(bytes, 0, HEADER_BYTES - 1, StandardCharsets.US_ASCII);
         if (!head.startsWith(MAGIC) || bytes[HEADER_BYTES - 1] != '\n') {
-            throw new IOException("control snapshot of an unknown form: " + path + " starts with '" + head + "'");
+            throw new IOException("control snapshot of an unknown format: " + path + " starts with '" + head + "'");
         }
         if (!head.substring(MAGIC.length()).equals(String.format("%08x", crc(bytes, HEADER_BYTES)))) {
             throw new IOException("damaged control snapshot: checksum of " + path + " does not match");

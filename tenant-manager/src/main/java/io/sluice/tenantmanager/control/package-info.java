@@ -1,6 +1,6 @@
 /**
- * The control shard's pure machine, whose entries are JSON (ADR 0004). The package {@code rules} decides what a
- * {@code command} does to the {@code state}; most other packages have its records.
+ * The deterministic state machine of the control shard, whose entries are JSON (ADR 0004). The package {@code rules}
+ * decides how a {@code command} changes the {@code state}. Most other packages contain the state's records.
  */
 @NullMarked
 package io.sluice.tenantmanager.control;

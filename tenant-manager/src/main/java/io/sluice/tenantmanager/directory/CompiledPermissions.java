@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Permissions of the form {@code publish:GROUP/QUEUE}, {@code consume:GROUP/QUEUE} and {@code manage:GROUP/QUEUE},
- * {@code *} for any characters, and {@code manage:keys}, ready to be asked.
+ * Implements {@link Permissions} by parsing their texts once into patterns. The texts are {@code publish:GROUP/QUEUE},
+ * {@code consume:GROUP/QUEUE} and {@code manage:GROUP/QUEUE}, with {@code *} for any characters, and
+ * {@code manage:keys}. Immutable.
  */
 public final class CompiledPermissions implements Permissions {
     private static final Pattern FORM =
@@ -49,7 +50,10 @@ public final class CompiledPermissions implements Permissions {
         this.withAllTopics = widen(permissions);
     }
 
-    /** Both verbs, since a session that only reads has transactions too. Null if nothing is added. */
+    /**
+     * Computes the result of {@link #withAllTopics}, or null if that adds nothing. It adds both publish and consume,
+     * because a session that only consumes has transactions too.
+     */
     private @Nullable Permissions widen(List<String> permissions) {
         String group = TopicRules.QUEUE.group();
         String queue = TopicRules.QUEUE.queue();
@@ -64,7 +68,7 @@ public final class CompiledPermissions implements Permissions {
         return new CompiledPermissions(all);
     }
 
-    /** What is wrong with a permission and what would be right, or null. */
+    /** Returns why a permission's text is invalid and how to write it, or null if it is valid. */
     public static @Nullable String problem(String permission) {
         if (TopicRules.isRule(permission)) {
             return TopicRules.problem(permission);

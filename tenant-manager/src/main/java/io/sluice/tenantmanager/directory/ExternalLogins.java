@@ -18,9 +18,15 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives clients with a JWT or a certificate the permissions that their tenant's rules name. Safe for any thread. */
+/**
+ * Authenticates clients that present a JWT or a certificate, and gives them the permissions of the first matching login
+ * rule of their tenant. A person with a token of the sign-in provider gets the permissions of their grants. Safe for
+ * any thread.
+ */
 final class ExternalLogins {
-    /** These stand where the name of a key does, which has no colon. */
+    /**
+     * A login rule's name with this prefix takes the place of an API key's name. Those names cannot contain a colon.
+     */
     static final String RULE_PREFIX = "login:";
 
     private static final String PEOPLE = "oidc:person";
@@ -35,10 +41,10 @@ final class ExternalLogins {
         this.nowMs = nowMs;
     }
 
-    /** Who a client is, and what it may do. */
+    /** A client's identity and permissions. */
     private record Match(String keyName, String subject, List<String> permissions) {}
 
-    /** Decides about verified claims by the rules of this moment, without cryptography. */
+    /** Matches verified claims against the current rules. It checks no signature, so it is cheap to repeat. */
     private interface Decision {
         Match decide() throws LoginRefused;
     }
@@ -49,7 +55,7 @@ final class ExternalLogins {
                 : trustOf(tenant).rules().stream().anyMatch(rule -> keyName.equals(RULE_PREFIX + rule.name()));
     }
 
-    /** The tenant's own issuer comes before the sign-in provider; they may be the same. */
+    /** Verifies a JWT with the tenant's own issuer, and then with the sign-in provider. Both may be the same issuer. */
     AuthResult.Granted byToken(String tenant, String token) throws LoginRefused {
         try {
             SignedClaims signed =
@@ -133,7 +139,7 @@ final class ExternalLogins {
         }
         Principal principal = new Principal(
                 tenant.id(), name, match.keyName(), CompiledPermissions.of(match.permissions()), match.subject());
-        return new AuthResult.Granted(principal, 0, seed(principal), new Standing(name, signed, match, decision));
+        return new AuthResult.Granted(principal, 0, seed(principal), new LoginValidity(name, signed, match, decision));
     }
 
     private String seed(Principal principal) {
@@ -141,16 +147,19 @@ final class ExternalLogins {
                 + principal.subject();
     }
 
-    /** Decides again only when something changed that the decision rests on. */
-    private final class Standing implements AuthResult.External {
+    /**
+     * Tracks whether a login is still valid. It repeats the decision only after an expiry, or after a change of the
+     * rules or of the issuer's keys.
+     */
+    private final class LoginValidity implements AuthResult.External {
         private final String tenant;
         private final SignedClaims signed;
         private final Match match;
         private final Decision decision;
-        private List<Object> grounds = List.of();
+        private List<Object> decidedInputs = List.of();
         private long expiresMs;
 
-        Standing(String tenant, SignedClaims signed, Match match, Decision decision) {
+        LoginValidity(String tenant, SignedClaims signed, Match match, Decision decision) {
             this.tenant = tenant;
             this.signed = signed;
             this.match = match;
@@ -164,8 +173,8 @@ final class ExternalLogins {
 
         @Override
         public @Nullable String ended() {
-            List<Object> now = groundsNow();
-            if (nowMs.getAsLong() < expiresMs && now.equals(grounds)) {
+            List<Object> now = currentInputs();
+            if (nowMs.getAsLong() < expiresMs && now.equals(decidedInputs)) {
                 return null;
             }
             try {
@@ -177,7 +186,7 @@ final class ExternalLogins {
             }
             long authorityEndsMs = providers.certificates(trustOf(tenant)).trustEndsMs(signed.signer());
             expiresMs = authorityEndsMs == 0 ? signed.expiresMs() : Math.min(authorityEndsMs, signed.expiresMs());
-            grounds = now;
+            decidedInputs = now;
             return null;
         }
 
@@ -191,7 +200,7 @@ final class ExternalLogins {
             return signed.heapBytes();
         }
 
-        private List<Object> groundsNow() {
+        private List<Object> currentInputs() {
             SignInProvider signIn = match.keyName().equals(PEOPLE) ? providers.signIn() : null;
             ClientTrust trust = trustOf(tenant);
             TokenIssuer issuer = signIn == null ? trust.jwt() : signIn.tokens();

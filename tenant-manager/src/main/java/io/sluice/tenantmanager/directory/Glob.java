@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.directory;
 
 /**
- * A pattern in which {@code *} stands for any characters, none included. Matching needs no memory and at most length ×
- * length steps.
+ * A pattern in which {@code *} stands for zero or more characters. Matching allocates nothing, and takes at most the
+ * pattern's length times the text's length in steps.
  */
 public final class Glob {
     private final String pattern;
@@ -23,7 +23,7 @@ public final class Glob {
         return all || (literal ? pattern.equals(text) : walk(text));
     }
 
-    /** Goes back to the last star, never further: that is enough for patterns without other wildcards. */
+    /** Backtracks only to the last star, which suffices for patterns without other wildcards. */
     private boolean walk(String text) {
         int p = 0;
         int t = 0;

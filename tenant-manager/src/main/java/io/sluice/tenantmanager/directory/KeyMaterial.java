@@ -10,11 +10,13 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * Keys: how they are made and what is kept of them. A key has 256 random bits, that of a device 144, so a plain hash
- * is enough: there is nothing to guess. A supplied secret must pass {@link SecretStrength}.
+ * Generates random secrets, access key ids and account numbers, and hashes secrets for storage.
+ *
+ * <p>A generated secret has 256 random bits, and that of a device key 144. It cannot be guessed, so a plain SHA-256 is
+ * enough. A secret that a caller supplies must pass {@link SecretStrength}.
  */
 public final class KeyMaterial {
-    /** As a pattern: it needs 85 random bits, for no two may be the same. */
+    /** The pattern of an access key id. Its 85 random bits make collisions negligible. */
     static final String ACCESS_KEY_ID = "SLQ[A-Z2-7]{17}";
 
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
@@ -25,7 +27,7 @@ public final class KeyMaterial {
     /** The kinds of generated secrets. */
     public enum Kind {
         KEY("slk_", 32),
-        /** Of 28 characters: some firmware takes no more than 30. */
+        /** Has 28 characters, because some firmware accepts no more than 30. */
         DEVICE_KEY("slk_", 18),
         OPERATOR_TOKEN("slo_", 32);
 
@@ -38,7 +40,10 @@ public final class KeyMaterial {
         }
     }
 
-    /** @param key to be shown once @param hash to be kept */
+    /**
+     * @param key the secret, which is shown once
+     * @param hash its SHA-256 in hex, which is stored
+     */
     public record Made(String key, String hash) {
         @Override
         public String toString() {
@@ -46,7 +51,7 @@ public final class KeyMaterial {
         }
     }
 
-    /** A new key. Does not block once the system's random source is seeded. */
+    /** Generates the secret of an API key. It does not block once the system's random source is seeded. */
     public Made make() {
         byte[] bytes = new byte[Kind.KEY.byteCount];
         random.nextBytes(bytes);
@@ -59,12 +64,12 @@ public final class KeyMaterial {
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(bytes, kind.byteCount)));
     }
 
-    /** Of a secret that exists already. */
+    /** Pairs an existing secret with its hash. */
     public static Made of(String key) {
         return new Made(key, HexFormat.of().formatHex(hash(key)));
     }
 
-    /** A new access key id: public, and of 20 characters as clients of AWS protocols expect. */
+    /** Generates an access key id. It is public, and has the 20 characters that clients of AWS protocols expect. */
     public String accessKeyId() {
         StringBuilder id = new StringBuilder("SLQ");
         for (int i = 0; i < ACCESS_KEY_LETTERS; i++) {
@@ -73,7 +78,7 @@ public final class KeyMaterial {
         return id.toString();
     }
 
-    /** A new account. */
+    /** Generates a random account number. */
     public long account() {
         return random.nextLong(Bounds.FIRST_ACCOUNT, Bounds.LAST_ACCOUNT + 1);
     }

@@ -18,7 +18,10 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, wraps and unwraps the storage keys of tenants. Unwrapped keys exist only in memory. Safe for any thread. */
+/**
+ * Generates, wraps and unwraps the storage keys with which tenants' messages are encrypted at rest. To <em>wrap</em> a
+ * key is to encrypt it with the cluster's secret. Unwrapped keys exist only in memory. Safe for any thread.
+ */
 public final class KeyRing implements StorageKeys {
     private static final String PURPOSE = "storage key";
     private static final int KEY_BYTES = 32;
@@ -46,7 +49,7 @@ public final class KeyRing implements StorageKeys {
         return wrapped == null ? null : unwrapped.computeIfAbsent(tenantId, id -> unwrap(id, wrapped));
     }
 
-    /** Of this node's secret, in the order of its lines. */
+    /** Returns the ids of the keys in this node's copy of the cluster's secret, in the order of its lines. */
     public List<String> clusterKeyIds() {
         return clusterKeyIds;
     }
@@ -56,7 +59,10 @@ public final class KeyRing implements StorageKeys {
         unwrapped.keySet().retainAll(state.encryption().keys().keySet());
     }
 
-    /** New keys for tenants that need one, then keys that are not under the cluster's first key. */
+    /**
+     * Returns up to {@code max} wrappings to log: new storage keys for tenants without one, and then existing keys that
+     * are not yet wrapped with the first key of the cluster's secret.
+     */
     public List<Wrapping> due(int max) {
         Encryption now = state.encryption();
         List<Wrapping> due = new ArrayList<>();
@@ -77,7 +83,7 @@ public final class KeyRing implements StorageKeys {
         return due;
     }
 
-    /** Whether the control shard has accepted this secret for a node. Then all nodes know its first key. */
+    /** Returns whether the control shard has accepted this secret for some node. All nodes then have its first key. */
     public boolean isAccepted() {
         return state.cluster().members().stream()
                 .anyMatch(member -> member.secretIds().equals(clusterKeyIds));

@@ -11,9 +11,12 @@ import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
-/** Derives what a link may do now from the control state. Safe for any thread. */
+/**
+ * Builds the {@link LinkView} of a link from the control state: whether it may copy now, and if not, why. Safe for any
+ * thread.
+ */
 public record LinkViews(ControlState state) {
-    /** It must not tell a reader what has become of the owner. */
+    /** This text must not reveal to the reader what has happened to the owner. */
     private static final String SOURCE_PAUSED = "the source is not available now: the link continues when it returns";
 
     public LinkView of(long readerId, Link link) {

@@ -8,7 +8,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * When each key or rule of logins was last used on this node.
+ * Records when each API key or login rule was last used on this node.
  *
  * <p><em>Invariants:</em> it has at most one entry for each key and rule that existed since the last {@link #sweep}.
  * Safe for any thread.
@@ -32,7 +32,7 @@ public final class RecentLogins {
         }
     }
 
-    /** @param steadyMs a clock that never jumps */
+    /** @param steadyMs a monotonic clock */
     public RecentLogins(LongSupplier steadyMs) {
         this.steadyMs = steadyMs;
     }
@@ -48,14 +48,16 @@ public final class RecentLogins {
         }
     }
 
-    /** The time since its last use, or {@link UsePage#UNUSED}. */
+    /** Returns the time since the last use of the API key, or {@link UsePage#UNUSED}. */
     public long idleMs(long tenantId, String keyName) {
         Times known = byHolder.get(new Holder(tenantId, keyName));
         long idleMs = known == null ? UsePage.UNUSED : steadyMs.getAsLong() - known.usedMs;
         return idleMs < UsePage.WINDOW_MS ? idleMs : UsePage.UNUSED;
     }
 
-    /** Forgets what is no longer in use. Returns whether the last {@link #save} is out of date. */
+    /**
+     * Removes the entries that were not used within the window. Returns whether the last {@link #save} is out of date.
+     */
     public boolean sweep() {
         long nowMs = steadyMs.getAsLong();
         boolean forgot = byHolder.values().removeIf(times -> nowMs - times.usedMs >= UsePage.WINDOW_MS);
@@ -67,7 +69,9 @@ public final class RecentLogins {
         byHolder.keySet().removeIf(holder -> which.test(holder.tenantId));
     }
 
-    /** A line for each key. They hold ages, so the time in which the node is down does not count. */
+    /**
+     * Returns one line for each entry. A line has an age instead of a time, so that the node's downtime does not count.
+     */
     public List<String> save() {
         long nowMs = steadyMs.getAsLong();
         return byHolder.entrySet().stream()
@@ -80,7 +84,11 @@ public final class RecentLogins {
                 .toList();
     }
 
-    /** @throws IllegalArgumentException if {@link #save} has not made the line */
+    /**
+     * Restores one line of {@link #save}.
+     *
+     * @throws IllegalArgumentException if the line is malformed
+     */
     public void restore(String line) {
         String[] parts = line.split(" ", 3);
         if (parts.length < 3) {

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The secrets that were revoked last, while this node runs: so people learn that a client still uses one. Safe for any
- * thread.
+ * Remembers the most recently revoked secrets in memory, so that the node can report a client that still uses one. Safe
+ * for any thread.
  */
 final class RevokedKeys {
     private static final int MAX = 1_000;
 
-    /** Tenants may have the same supplied secret. */
+    /** Includes the tenant, because two tenants may have supplied the same secret. */
     private record Shown(String tenant, String hash) {}
 
     private final Map<Shown, String> keyNames = newest();
@@ -37,16 +37,18 @@ final class RevokedKeys {
         return tenantsByAccessKeyId.getOrDefault(accessKeyId, "");
     }
 
-    /** @param told the names of tenant and key, each time that somebody uses a revoked secret */
-    void onUse(BiConsumer<String, String> told) {
-        listener = told;
+    /**
+     * @param listener receives the names of the tenant and the API key each time that a client uses a revoked secret
+     */
+    void onUse(BiConsumer<String, String> listener) {
+        this.listener = listener;
     }
 
     synchronized void add(String tenant, String key, String hash) {
         keyNames.put(new Shown(tenant, hash), key);
     }
 
-    /** Somebody was refused with a secret that has this hash. */
+    /** Notifies the listener if a refused login has used a revoked secret with this hash. */
     void refused(String tenant, byte[] hash) {
         String key;
         synchronized (this) {

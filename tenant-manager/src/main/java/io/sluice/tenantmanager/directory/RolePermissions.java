@@ -12,8 +12,9 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
 /**
- * Judges access to a merge source by the name of the queue whose messages it holds. Otherwise a permission for
- * {@code a*} would reach the messages of every merge. Safe for any thread.
+ * Wraps an API key's permissions, so that access to a merge source is checked under the name of its successor. A merge
+ * source is an undeleted queue, such as {@code amq.merging.NAME}, whose messages are being moved into the queue
+ * {@code NAME}. Without this, a permission for {@code a*} would reach the messages of every merge. Safe for any thread.
  */
 record RolePermissions(Permissions granted, ControlState state, String tenant) implements Permissions {
 
@@ -26,7 +27,10 @@ record RolePermissions(Permissions granted, ControlState state, String tenant) i
                 key.subject());
     }
 
-    /** The prefix only spares other queues the lookup. */
+    /**
+     * Returns the queue name whose permission applies. The check of the name's prefix only saves the lookup for other
+     * queues.
+     */
     private String resolve(String group, String name) {
         TenantRecord owner = QueueSurvey.isMergeName(name) ? state.tenant(tenant) : null;
         GroupRecord home = owner == null ? null : owner.groups().get(Partitions.home(group));

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The valid secrets of all tenants. A lookup goes by the SHA-256 of what a client shows, so its time tells nothing of a
- * secret, nor whether the tenant exists. Any thread may read; one thread changes it.
+ * Maps the valid secrets of all tenants' API keys to their logins. A lookup uses the SHA-256 of the presented secret,
+ * so its duration reveals neither a secret nor whether the tenant exists. Any thread may read it; one thread changes
+ * it.
  */
 final class SecretIndex {
     private final Map<Shown, AuthResult.Granted> grants = new ConcurrentHashMap<>();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SecretStrength {
     private static final int MIN_CHARS = 32;
-    /** As many as a generated one has: some firmware takes no more than 30. */
+    /** The length of a generated device secret. Some firmware accepts no more than 30 characters. */
     private static final int MIN_DEVICE_CHARS = 28;
 
     private static final int MAX_CHARS = 128;
@@ -25,7 +25,7 @@ public final class SecretStrength {
 
     private SecretStrength() {}
 
-    /** Why the secret is refused, or null. The text has no part of the secret. */
+    /** Returns why the secret is refused, or null. The text contains no part of the secret. */
     public static @Nullable String problem(String secret, boolean ofDevice) {
         int minChars = ofDevice ? MIN_DEVICE_CHARS : MIN_CHARS;
         if (secret.length() < minChars || secret.length() > MAX_CHARS) {
@@ -41,7 +41,7 @@ public final class SecretStrength {
         return null;
     }
 
-    /** Leaves out each character that continues a run such as aaa, abc or 321, or that repeats an earlier triple. */
+    /** Counts the characters that neither continue a run such as aaa, abc or 321, nor repeat an earlier triple. */
     private static int unpredictableChars(String secret) {
         int count = 2;
         for (int i = 2; i < secret.length(); i++) {

@@ -14,23 +14,23 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks signatures of AWS Signature Version 4, each with a key that is derived from the secret, day, region and
- * service. Also checks the plain HMACs of RocketMQ's clients.
+ * Verifies the request signatures of signing keys: those of AWS Signature Version 4, and the plain HMACs of RocketMQ's
+ * clients. It caches the keys that Version 4 derives from the secret, day, region and service.
  *
- * <p>An unknown access key id takes the same steps as a known one, with a secret that nobody has. So the time does not
- * tell which ids exist. Safe for any thread.
+ * <p>An unknown access key id takes the same steps as a known one, with a random dummy secret. So the duration does not
+ * reveal which ids exist. Safe for any thread.
  */
 final class Signatures {
     private static final Pattern ACCESS_KEY_ID = Pattern.compile(KeyMaterial.ACCESS_KEY_ID);
     private static final Pattern SCOPE = Pattern.compile("\\d{8}/[A-Za-z0-9_-]{1,64}/[a-z0-9-]{1,32}/aws4_request");
     private static final String HMAC = "HmacSHA256";
     private static final String HMAC_SHA1 = "HmacSHA1";
-    /** About 400 bytes each. */
+    /** The maximum number of cached derived keys, which take about 400 bytes each. */
     private static final int MAX_CACHED = 10_000;
 
     private static final int SECRETS_PER_KEY = 2;
 
-    private final Secret nobody;
+    private final Secret dummySecret;
     private final ConcurrentHashMap<Use, SecretKeySpec> derived = new ConcurrentHashMap<>();
 
     /** A secret with what it grants. */
@@ -46,10 +46,14 @@ final class Signatures {
     Signatures() {
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
-        nobody = new Secret(new String(random, StandardCharsets.ISO_8859_1), null);
+        dummySecret = new Secret(new String(random, StandardCharsets.ISO_8859_1), null);
     }
 
-    /** What the signature grants, or null. @param secrets of the access key id; none for an unknown one */
+    /**
+     * Returns the login of the secret that made the signature, or null.
+     *
+     * @param secrets the secrets of the access key id; none if the id is unknown
+     */
     AuthResult.@Nullable Granted check(Credential.Signature shown, List<Secret> secrets) {
         if (!ACCESS_KEY_ID.matcher(shown.accessKeyId()).matches()
                 || !SCOPE.matcher(shown.scope()).matches()) {
@@ -57,7 +61,7 @@ final class Signatures {
         }
         AuthResult.Granted found = null;
         for (int i = 0; i < SECRETS_PER_KEY; i++) {
-            Secret secret = i < secrets.size() ? secrets.get(i) : nobody;
+            Secret secret = i < secrets.size() ? secrets.get(i) : dummySecret;
             byte[] right = mac(signingKey(shown, secret, i), shown.stringToSign());
             if (MessageDigest.isEqual(right, shown.signature())) {
                 found = secret.granted();
@@ -66,11 +70,11 @@ final class Signatures {
         return found;
     }
 
-    /** The same for an HMAC, whose key is the secret itself. */
+    /** Like the check of a Version 4 signature, for an HMAC whose key is the secret itself. */
     AuthResult.@Nullable Granted check(Credential.Hmac shown, List<Secret> secrets) {
         AuthResult.Granted found = null;
         for (int i = 0; i < SECRETS_PER_KEY; i++) {
-            Secret secret = i < secrets.size() ? secrets.get(i) : nobody;
+            Secret secret = i < secrets.size() ? secrets.get(i) : dummySecret;
             if (isSignedBy(shown, secret)) {
                 found = secret.granted();
             }

@@ -6,11 +6,11 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts the secrets of signing keys for the control log. A signature is checked with the secret itself, so no hash
- * will do.
+ * Encrypts the secrets of signing keys for the control log, and decrypts them. A hash would not suffice, because
+ * verifying a signature needs the secret itself.
  *
- * <p>The form is {@code KEY:BASE64}, with the id of the cluster's key that encrypted it. It can be opened for the same
- * tenant and access key id only. Safe for any thread.
+ * <p>The result is {@code KEY:BASE64}, where {@code KEY} is the id of the cluster's key that encrypted it. It can be
+ * decrypted only for the same tenant and access key id. Safe for any thread.
  */
 public final class SigningSecrets {
     private static final String PURPOSE = "signing key";
@@ -32,7 +32,10 @@ public final class SigningSecrets {
         return current + Base64.getEncoder().encodeToString(keys.seal(PURPOSE, tenantId, plain));
     }
 
-    /** The secret; null where the cluster's key is no longer there, or it was sealed for another id. */
+    /**
+     * Decrypts a secret. Returns null if the cluster's secret lacks the key, or if it was sealed for another tenant or
+     * id.
+     */
     public @Nullable String open(long tenantId, String accessKeyId, String sealed) {
         byte[] bytes = Base64.getDecoder().decode(sealed.substring(sealed.indexOf(':') + 1));
         byte[] plain = keys.open(PURPOSE, tenantId, bytes);
@@ -40,7 +43,7 @@ public final class SigningSecrets {
         return text.startsWith(accessKeyId + ":") ? text.substring(accessKeyId.length() + 1) : null;
     }
 
-    /** Whether the cluster's first key encrypted it, so that the other ones may go. */
+    /** Returns whether the cluster's first key encrypted the value, so that it does not depend on the other keys. */
     public boolean isCurrent(String sealed) {
         return sealed.startsWith(current);
     }

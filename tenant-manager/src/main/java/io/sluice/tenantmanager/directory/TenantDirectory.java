@@ -38,11 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory of this node: an immutable picture per tenant, replaced as a whole when the control shard changed the
- * tenant.
+ * Implements the {@link Directory} from this node's replica of the control state. It has an immutable
+ * {@link TenantEntry} for each tenant, which it replaces when the control shard changes the tenant. It then notifies
+ * the listeners of the differences.
  *
- * <p><i>Confined to:</i> {@link #update} and {@link #reload} to the control shard's apply thread; everything else to no
- * thread.
+ * <p><i>Confined to:</i> {@link #update} and {@link #reload} run on the control shard's apply thread. All other methods
+ * are safe for any thread.
  */
 public final class TenantDirectory implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(TenantDirectory.class);
@@ -66,14 +67,14 @@ public final class TenantDirectory implements Directory {
     private volatile boolean stale;
     private volatile boolean outdated;
 
-    /** Of the last control entry whose changes are all here. */
+    /** The index of the last control entry whose changes have all reached this directory. */
     private volatile long completeIndex;
-    /** As of that entry. */
+    /** The imports as of {@link #completeIndex}. */
     private volatile List<StagedTenant> imports = List.of();
-    /** As of that entry, so that no move ends before its group has its new shard here. */
+    /** The moves as of {@link #completeIndex}, so that a move never ends here before its group has its new shard. */
     private volatile List<ShardTask> moves = List.of();
 
-    /** @param nowMs time of the control log */
+    /** @param nowMs the cluster's time */
     public TenantDirectory(ControlState state, SigningSecrets secrets, LongSupplier nowMs) {
         this.nowMs = nowMs;
         this.state = state;
@@ -86,7 +87,10 @@ public final class TenantDirectory implements Directory {
         return providers;
     }
 
-    /** From now on a tenant that is not here does not exist; before, this node may just not know it yet. */
+    /**
+     * Marks the directory as caught up. From now on, an unknown tenant does not exist; before, it may just not be
+     * applied yet.
+     */
     public void caughtUp() {
         caughtUp = true;
     }
@@ -125,7 +129,10 @@ public final class TenantDirectory implements Directory {
                 .collect(Collectors.toSet());
     }
 
-    /** Call it on the apply thread, after the updates of an entry or a reload. */
+    /**
+     * Marks all changes of the last entry as visible. Call it on the apply thread, after the entry's updates or a
+     * reload.
+     */
     public void complete() {
         imports = state.imports();
         moves = state.tasks().values().stream()
@@ -192,7 +199,7 @@ public final class TenantDirectory implements Directory {
     @Override
     public boolean wasDeleted(long tenantId, long groupId) {
         long index = completeIndex;
-        // While an entry is applied, a group that returns is neither kept nor alive.
+        // While the entry that undeletes a group is applied, the group is neither soft-deleted nor live.
         return ControlState.indexOf(groupId) <= index && isGone(tenantId, groupId) && state.lastIndex() == index;
     }
 
@@ -217,7 +224,9 @@ public final class TenantDirectory implements Directory {
         return caughtUp;
     }
 
-    /** Whether nothing was heard of the control shard's leader for so long that what stands here may be out of date. */
+    /**
+     * Sets whether the control shard's leader has been unreachable for so long that this directory may be out of date.
+     */
     public void stale(boolean value) {
         stale = value;
     }
@@ -235,9 +244,9 @@ public final class TenantDirectory implements Directory {
         return outdated;
     }
 
-    /** @param told the names of tenant and key, each time that somebody is refused with a revoked secret */
-    public void onRevokedKey(BiConsumer<String, String> told) {
-        revoked.onUse(told);
+    /** @param listener receives the names of the tenant and the API key each time that a revoked secret is refused */
+    public void onRevokedKey(BiConsumer<String, String> listener) {
+        revoked.onUse(listener);
     }
 
     /** @param listener gets the tenant's name and the error of each refused login that names an existing tenant */
@@ -319,7 +328,7 @@ public final class TenantDirectory implements Directory {
                 && state.lastIndex() == index;
     }
 
-    /** Leaves device keys out, since a tenant may have very many. */
+    /** Records the use of an API key or login rule. It skips device keys, because a tenant may have very many. */
     public void noteUse(long tenantId, String keyName) {
         TenantEntry entry = byId.get(tenantId);
         Key key = entry == null ? null : entry.tenant().keys().get(keyName);
@@ -328,7 +337,7 @@ public final class TenantDirectory implements Directory {
         }
     }
 
-    /** The name that stands for a key in the logins by that rule. */
+    /** Returns the name that takes the place of an API key's name in logins by this rule. */
     public static String keyNameOf(ClientTrust.Rule rule) {
         return ExternalLogins.RULE_PREFIX + rule.name();
     }
@@ -353,7 +362,10 @@ public final class TenantDirectory implements Directory {
         return find((Credential.Signature) credential);
     }
 
-    /** The key is revoked soon after, but only while the control shard has a leader. */
+    /**
+     * Returns whether the API key has expired. An expired key is soon revoked, but only while the control shard has a
+     * leader.
+     */
     private boolean hasExpired(TenantEntry entry, AuthResult.Granted granted) {
         Key key = entry.tenant().keys().get(granted.principal().keyName());
         return key != null && key.expiry() != null && key.expiresMs() <= nowMs.getAsLong();
@@ -433,7 +445,7 @@ public final class TenantDirectory implements Directory {
         return () -> listeners.remove(listener);
     }
 
-    /** Takes over what the control shard now holds of a tenant. */
+    /** Replaces a tenant's entry by its current control state, and notifies the listeners. */
     public void update(String name) {
         dropIfReplaced(name);
         TenantEntry before = byName.get(name);
@@ -447,7 +459,7 @@ public final class TenantDirectory implements Directory {
             byName.put(name, after);
         }
         changeCount.incrementAndGet();
-        changes.forEach(this::tell);
+        changes.forEach(this::notifyListeners);
     }
 
     private void dropIfReplaced(String name) {
@@ -461,11 +473,11 @@ public final class TenantDirectory implements Directory {
             byId.remove(before.tenant().id());
             replaceSigners(before.signers(), List.of());
             changeCount.incrementAndGet();
-            tell(new TenantChange.Deleted(before.tenant().id(), name));
+            notifyListeners(new TenantChange.Deleted(before.tenant().id(), name));
         }
     }
 
-    /** Those that stay can be found all the time. */
+    /** Replaces a tenant's signing keys. It adds before it removes, so that a key that stays can always be found. */
     private void replaceSigners(List<TenantEntry.Signer> before, List<TenantEntry.Signer> after) {
         after.forEach(signer -> byAccessKeyId.put(signer.accessKeyId(), signer));
         List<String> staying =
@@ -479,7 +491,7 @@ public final class TenantDirectory implements Directory {
                 });
     }
 
-    /** Takes over everything, after a restore. */
+    /** Updates all tenants, after a snapshot was restored. */
     public void reload() {
         List<String> names = new ArrayList<>(byName.keySet());
         state.tenants().keySet().stream()
@@ -505,7 +517,7 @@ public final class TenantDirectory implements Directory {
         changes.add(new TenantChange.Updated(now.id()));
     }
 
-    /** Ends what a key had, and its successor of the same name has not. */
+    /** Ends the secrets and sessions of an API key's old version that its new version, if any, no longer permits. */
     private void retire(TenantRecord tenant, Key old, @Nullable Key fresh, List<TenantChange> changes) {
         boolean stays = fresh != null
                 && fresh.seed().equals(old.seed())
@@ -524,7 +536,7 @@ public final class TenantDirectory implements Directory {
         }
     }
 
-    private void tell(TenantChange change) {
+    private void notifyListeners(TenantChange change) {
         for (Consumer<TenantChange> listener : listeners) {
             try {
                 listener.accept(change);

@@ -27,11 +27,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One tenant's picture: what clients may see, and its signing keys in the form they are checked in. Immutable. */
+/**
+ * One tenant's entry in the directory: its record, the view that clients see, and its decrypted signing keys.
+ * Immutable.
+ */
 record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
     private static final Logger LOG = LoggerFactory.getLogger(TenantEntry.class);
 
-    /** A key whose clients sign. @param secrets one, or two while it is rotated */
+    /**
+     * A signing key.
+     *
+     * @param secrets its decrypted secret, or two of them while it is rotated
+     */
     record Signer(String accessKeyId, KnownKey known, List<Signatures.Secret> secrets) {}
 
     static TenantEntry of(TenantRecord tenant, LimitSettings effective, SigningSecrets sealed) {
@@ -70,8 +77,7 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
             String text = sealed.open(principal.tenantId(), signing.accessKeyId(), String.valueOf(secret.sealed()));
             if (text == null) {
                 LOG.warn(
-                        "signing key {} of tenant {} cannot be used: the cluster's secret lacks the key that encrypted"
-                                + " it; bring that back, or rotate the signing key",
+                        "signing key {} of tenant {} cannot be used: the cluster's secret lacks the key that encrypted" + " it; add that key to cluster.secretKey again, or rotate the signing key",
                         principal.keyName(),
                         principal.tenant());
             } else {
@@ -82,7 +88,10 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
                 signing.accessKeyId(), new KnownKey(principal, account, signing.group()), List.copyOf(secrets));
     }
 
-    /** Without queues that their shard has not confirmed yet, since they cannot be used. */
+    /**
+     * Builds the view of a group. It omits the queues that their shard has not confirmed yet, because they cannot be
+     * used.
+     */
     private static GroupView view(TenantRecord tenant, GroupRecord group) {
         Map<String, QueueView> queues = new LinkedHashMap<>();
         List<GroupRecord> siblings = IntStream.range(1, Partitions.MAX_COUNT)
@@ -105,7 +114,10 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
                 group.id(), group.name(), group.form(), group.shard(), Collections.unmodifiableMap(queues));
     }
 
-    /** Partitions that were made together appear together, so that a key changes its partition only once. */
+    /**
+     * Returns how many partitions of a queue are usable. Partitions that were created together appear together, so that
+     * a message key changes its partition only once.
+     */
     private static int readyPartitions(List<GroupRecord> siblings, QueueRecord first) {
         int earlierCount = 0;
         long madeAt = ControlState.indexOf(first.id());

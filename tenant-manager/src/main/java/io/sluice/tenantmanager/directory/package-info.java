@@ -1,4 +1,4 @@
-/** Who may connect and what exists: the picture of tenants that sessions read. */
+/** Authenticates clients, and provides the in-memory view of tenants, groups and queues that sessions read. */
 @NullMarked
 package io.sluice.tenantmanager.directory;
 

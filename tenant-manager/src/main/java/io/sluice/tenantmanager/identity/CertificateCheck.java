@@ -26,9 +26,11 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** Verifies client certificates against the authorities of one tenant. Calls no host. Immutable. */
+/**
+ * Verifies client certificates against the certificate authorities of one tenant. It makes no network calls. Immutable.
+ */
 public record CertificateCheck(List<X509Certificate> authorities) {
-    /** The same for a tenant that does not exist. */
+    /** The refusal of an untrusted certificate. An unknown tenant gets the same text, so that it reveals nothing. */
     public static final String UNTRUSTED = "the certificate is not from an authority that the tenant trusts";
 
     private static final int MAX_IN_CHAIN = 4;
@@ -36,10 +38,14 @@ public record CertificateCheck(List<X509Certificate> authorities) {
     private static final String CLIENT_USE = "1.3.6.1.5.5.7.3.2";
     private static final Map<Integer, String> ALTERNATIVE_NAMES = Map.of(1, "email", 2, "dns", 6, "uri");
 
-    /** @throws CertificateException with what is wrong with the text */
+    /**
+     * Parses the authorities from PEM.
+     *
+     * @throws CertificateException with a message that says what is wrong with the text
+     */
     public static CertificateCheck of(String pem) throws CertificateException {
         if (pem.contains("PRIVATE KEY")) {
-            throw new CertificateException("it holds a private key");
+            throw new CertificateException("it contains a private key");
         }
         List<X509Certificate> authorities = CertificateFactory.getInstance("X.509")
                 .generateCertificates(new ByteArrayInputStream(pem.strip().getBytes(StandardCharsets.UTF_8)))
@@ -50,7 +56,7 @@ public record CertificateCheck(List<X509Certificate> authorities) {
                 || authorities.size() > MAX_AUTHORITIES
                 || !authorities.stream().allMatch(CertificateCheck::hasUsableKey)) {
             throw new CertificateException(
-                    "it needs 1 to " + MAX_AUTHORITIES + " with keys of EC, EdDSA, or RSA of 2048 to 4096 bits");
+                    "it needs 1 to " + MAX_AUTHORITIES + " certificates with keys of EC, EdDSA, or RSA of 2048 to 4096 bits");
         }
         return new CertificateCheck(authorities);
     }
@@ -61,15 +67,17 @@ public record CertificateCheck(List<X509Certificate> authorities) {
                 : !certificate.getPublicKey().getAlgorithm().equals("DSA");
     }
 
-    /** The tenant of a client that names none: the organisation in its certificate's subject, or empty. */
+    /**
+     * Returns the organisation in a certificate's subject, or empty. It names the tenant of a client that gives none.
+     */
     public static String organisation(X509Certificate certificate) {
         return subject(certificate).getOrDefault("o", List.of("")).get(0);
     }
 
     /**
-     * The caller goes on with {@link #requireAuthority}.
+     * Verifies a client's chain, and returns its claims. The caller must then call {@link #requireAuthority}.
      *
-     * @param chain the client's own first; the TLS handshake has proved that the client has its key
+     * @param chain begins with the client's own certificate, whose private key the TLS handshake has proved
      */
     public SignedClaims verify(List<X509Certificate> chain, long nowMs) throws LoginRefused {
         List<X509Certificate> path = new ArrayList<>(chain.subList(0, 1));
@@ -106,7 +114,7 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         }
     }
 
-    /** When the last listed certificate of this signer of claims expires; 0 if none is listed. */
+    /** Returns when the last listed certificate of this authority expires, or 0 if none is listed. */
     public long trustEndsMs(Object signer) {
         return authorities.stream()
                 .filter(each -> Authority.of(each).equals(signer))
@@ -127,7 +135,10 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         }
     }
 
-    /** Clients go on sending the certificate that an authority had before its renewal. */
+    /**
+     * Returns whether the certificate is that of a trusted authority. It may be an older one, because clients keep
+     * sending the certificate that an authority had before its renewal.
+     */
     private boolean endsPath(X509Certificate issuer, long nowMs) {
         return authorities.contains(issuer) || trustEndsMs(Authority.of(issuer)) > nowMs;
     }
@@ -147,7 +158,7 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         PKIXParameters rules = new PKIXParameters(authorities.stream()
                 .map(each -> new TrustAnchor(each.getSubjectX500Principal(), each.getPublicKey(), null))
                 .collect(Collectors.toSet()));
-        // Revocation lists are at addresses that the certificate chooses.
+        // Revocation lists are not fetched, because the certificate would choose which address the node calls.
         rules.setRevocationEnabled(false);
         rules.setDate(new Date(nowMs));
         var result = (PKIXCertPathValidatorResult) CertPathValidator.getInstance("PKIX")

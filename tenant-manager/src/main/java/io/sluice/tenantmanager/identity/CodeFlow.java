@@ -17,9 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The authorization code flow of OpenID Connect with PKCE, for the console.
+ * Signs a person in to the console by OpenID Connect's authorization code flow with PKCE.
  *
- * <p>The browser keeps state and verifier, so any node can finish what another one began. Safe for any thread.
+ * <p>The browser stores the state and the verifier, so any node can finish a sign-in that another node began. Safe for
+ * any thread.
  */
 public final class CodeFlow {
     private final ProviderCalls calls;
@@ -36,7 +37,7 @@ public final class CodeFlow {
         this.clientSecret = clientSecret;
     }
 
-    /** Where the browser goes, and what it keeps until it is back. */
+    /** The provider's URL to which the browser goes, and the two values that the browser stores until it returns. */
     public record Start(String url, String state, String verifier) {}
 
     /** @param redirect the console's address; the provider checks that it is registered */
@@ -64,7 +65,10 @@ public final class CodeFlow {
         return new Start(url + (url.contains("?") ? "&" : "?") + query, state, verifier);
     }
 
-    /** Completes with the person's token. Fails with {@link LoginRefused}, or with why the provider is unavailable. */
+    /**
+     * Exchanges an authorization code for the person's token. Fails with {@link LoginRefused}, or with an
+     * {@link IOException} if the provider is unavailable.
+     */
     public CompletableFuture<String> redeem(SignInProvider provider, String redirect, String code, String verifier) {
         Map<String, String> grant = Map.of(
                 "grant_type", "authorization_code", "redirect_uri", redirect, "code", code, "code_verifier", verifier);
@@ -72,7 +76,7 @@ public final class CodeFlow {
             JsonObject issued = requestTokens(provider, grant);
             if (!(issued.getValue("id_token") instanceof String token)) {
                 throw new LoginRefused(
-                        "the provider's answer has no ID token (id_token): have it allow this client the scope openid");
+                        "the provider's response has no ID token (id_token): have it allow this client the scope openid");
             }
             SignedClaims signed = verify(token, provider);
             if (!signed.values("nonce").contains(challenge(verifier))) {
@@ -87,7 +91,10 @@ public final class CodeFlow {
         });
     }
 
-    /** The client names itself in one way only: Okta refuses a {@code client_id} beside HTTP Basic. */
+    /**
+     * Calls the token endpoint. It identifies the client in one way only, because Okta refuses a {@code client_id}
+     * beside HTTP Basic.
+     */
     private JsonObject requestTokens(SignInProvider provider, Map<String, String> grant)
             throws IOException, LoginRefused {
         IssuerKeys.Discovered endpoints = discovered(provider);
@@ -121,7 +128,10 @@ public final class CodeFlow {
         };
     }
 
-    /** A code can be redeemed only once, so this waits for a new signing key. */
+    /**
+     * Verifies the ID token. If its signing key is unknown, this waits for a fetch, because a code can be redeemed only
+     * once.
+     */
     private SignedClaims verify(String token, SignInProvider provider) throws IOException, LoginRefused {
         try {
             return signIns.verify(token, provider.tokens());
@@ -134,7 +144,10 @@ public final class CodeFlow {
         }
     }
 
-    /** In the code flow, Okta's ID token may lack the groups, and whether the address is verified. */
+    /**
+     * Returns whether claims must be fetched from the UserInfo endpoint. Okta's ID token may lack the groups and
+     * {@code email_verified}.
+     */
     private boolean needsUserInfo(SignInProvider provider, SignedClaims signed) throws LoginRefused {
         String claim = provider.groupsClaim();
         boolean thin = !signed.claims().containsKey(claim)
@@ -161,7 +174,7 @@ public final class CodeFlow {
         return claims;
     }
 
-    /** Also the nonce, which ties an ID token to the browser that has the verifier. */
+    /** Returns the PKCE challenge of a verifier. It also serves as the nonce, which ties an ID token to the browser. */
     public static String challenge(String verifier) {
         try {
             return text(MessageDigest.getInstance("SHA-256").digest(verifier.getBytes(StandardCharsets.UTF_8)));

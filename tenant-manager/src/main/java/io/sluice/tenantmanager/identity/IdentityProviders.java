@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a node knows of the issuers and authorities that the control state names. Safe for any thread. */
+/**
+ * The entry class for verifying JWTs and client certificates on one node. It caches the keys of the issuers and the
+ * parsed certificate authorities that the control state names. Safe for any thread.
+ */
 public final class IdentityProviders implements AutoCloseable {
     private static final long MAINTAIN_MS = 5_000;
 
@@ -59,7 +62,7 @@ public final class IdentityProviders implements AutoCloseable {
         return state.identities().providers().signIn();
     }
 
-    /** Whose token of the sign-in provider that is. */
+    /** Verifies a token of the sign-in provider, and returns its person. */
     public SignedInPerson person(String token) throws LoginRefused {
         SignInProvider provider = signIn();
         if (provider == null) {
@@ -69,7 +72,9 @@ public final class IdentityProviders implements AutoCloseable {
         return SignedInPerson.of(signIns.verify(token, provider.tokens()), provider, nowMs.getAsLong());
     }
 
-    /** Without authorities where the tenant has none that this Java can read. */
+    /**
+     * Returns the check for a tenant's authorities. It trusts nothing if the tenant has none that this JVM can parse.
+     */
     public CertificateCheck certificates(ClientTrust trust) {
         return byPem.computeIfAbsent(Objects.requireNonNullElse(trust.ca(), ""), pem -> {
             try {
@@ -86,7 +91,10 @@ public final class IdentityProviders implements AutoCloseable {
                 && (state.lastIndex() != maintainedIndex || nowMs.getAsLong() - maintainedMs >= MAINTAIN_MS);
     }
 
-    /** Fetches keys ahead and forgets unused ones. Goes through all tenants with logins: not for event loops. */
+    /**
+     * Prefetches the issuers' keys, and evicts unused ones. It scans all tenants with logins, so do not call it on an
+     * event loop.
+     */
     public void maintain() {
         maintainedIndex = state.lastIndex();
         maintainedMs = nowMs.getAsLong();

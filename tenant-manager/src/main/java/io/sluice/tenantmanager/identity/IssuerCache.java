@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of all issuers, fetched ahead so that no login waits for a provider.
+ * Caches the public keys of all JWT issuers. It fetches them in advance, so that no login waits for a provider.
  *
- * <p><em>Invariants:</em> keys stay while their provider fails, and go when its origin is no longer listed. Safe for
- * any thread; only {@link #fetchNow} blocks.
+ * <p><em>Invariants:</em> keys stay cached while their provider fails, and are evicted when its origin is no longer
+ * listed. Safe for any thread; only {@link #fetchNow} blocks.
  */
 public final class IssuerCache {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerCache.class);
     private static final long REFRESH_MS = 300_000;
-    /** Between two fetches, after a failure or for tokens with an unknown key. */
+    /** The minimum time between two fetches after a failure, or for tokens with an unknown key. */
     private static final long PAUSE_MS = 10_000;
 
     private static final int MAX_UNKNOWN_KEYS = 32;
@@ -39,7 +39,9 @@ public final class IssuerCache {
         this.nowMs = nowMs;
     }
 
-    /** Tenants that differ only in their audience share their keys. */
+    /**
+     * Returns the cache key of an issuer. It omits the audience, so that tenants with the same issuer share its keys.
+     */
     private static TokenIssuer source(TokenIssuer issuer) {
         return new TokenIssuer(issuer.issuer(), "", issuer.jwksUrl(), issuer.jwks());
     }
@@ -48,7 +50,7 @@ public final class IssuerCache {
         return entries.computeIfAbsent(source(issuer), Entry::new);
     }
 
-    /** Null while there are none. */
+    /** Returns the issuer's cached keys. If there are none, it returns null and starts a fetch if one is due. */
     public @Nullable IssuerKeys keys(TokenIssuer issuer) {
         Entry entry = entry(issuer);
         if (entry.keys == null) {
@@ -57,12 +59,15 @@ public final class IssuerCache {
         return entry.keys;
     }
 
-    /** A token names an unknown key. Returns whether the provider may still turn out to have it. */
+    /**
+     * Handles a token with an unknown key id, and fetches the keys again if that is due. Returns whether a fetch may
+     * still find the key.
+     */
     boolean asksAgain(TokenIssuer issuer, String keyId) {
         return issuer.jwks() == null && entry(issuer).asksAgain(keyId.hashCode());
     }
 
-    /** For a login that needs what this node has not fetched. */
+    /** Returns the retryable refusal for a login that needs keys which this node has not fetched. */
     LoginRefused unavailable(TokenIssuer issuer) {
         String problem = entry(issuer).problem;
         return new LoginRefused(
@@ -72,12 +77,16 @@ public final class IssuerCache {
                         : "this node could not fetch the issuer's keys (" + problem + "): try again");
     }
 
-    /** Blocks. Only for a token that the provider itself has just handed to this node. */
+    /** Fetches the keys, and blocks. Use it only for a token that the provider itself has just sent to this node. */
     void fetchNow(TokenIssuer issuer) throws IOException {
         entry(issuer).loaded(IssuerKeys.load(issuer, calls), null);
     }
 
-    /** Fetches now, before an issuer is put into force. @param origins those that will hold then */
+    /**
+     * Fetches an issuer's keys to test it before it is configured.
+     *
+     * @param origins the origins that will then be allowed
+     */
     public CompletableFuture<IssuerKeys> probe(TokenIssuer issuer, List<String> origins) {
         return load(issuer, calls.withOrigins(origins)).thenApply(keys -> {
             if (issuer.jwks() == null) {
@@ -101,9 +110,9 @@ public final class IssuerCache {
         }
     }
 
-    /** Fetches what is missing or old, and forgets the keys of other issuers. */
-    public void maintain(Stream<TokenIssuer> inForce) {
-        Set<TokenIssuer> wanted = inForce.map(IssuerCache::source).collect(Collectors.toSet());
+    /** Refreshes the missing or old keys of the configured issuers, and evicts the keys of all others. */
+    public void maintain(Stream<TokenIssuer> configured) {
+        Set<TokenIssuer> wanted = configured.map(IssuerCache::source).collect(Collectors.toSet());
         entries.values()
                 .removeIf(entry -> !wanted.contains(entry.issuer) && nowMs.getAsLong() - entry.loadedMs > PAUSE_MS);
         wanted.forEach(issuer -> entry(issuer).maintain());

@@ -10,7 +10,7 @@ import java.util.Objects;
 /**
  * The public keys of one issuer, and what its discovery document says. Immutable.
  *
- * @param urls that were called for them
+ * @param urls the addresses that were called to fetch them
  */
 public record IssuerKeys(KeySet keys, List<String> urls, Discovered discovered) {
 
@@ -33,13 +33,15 @@ public record IssuerKeys(KeySet keys, List<String> urls, Discovered discovered) 
         }
     }
 
-    /** The first address that {@link #load} calls, unless the keys are given. */
+    /** Returns the first address that {@link #load} calls, unless the issuer's configuration contains the keys. */
     static String firstUrl(TokenIssuer issuer) {
         return Objects.requireNonNullElse(
                 issuer.jwksUrl(), issuer.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
     }
 
-    /** Blocks, unless the keys are given. */
+    /**
+     * Fetches an issuer's keys, by discovery if needed. It blocks, unless the issuer's configuration contains the keys.
+     */
     static IssuerKeys load(TokenIssuer issuer, ProviderCalls calls) throws IOException {
         if (issuer.jwks() != null) {
             return new IssuerKeys(KeySet.parse(issuer.jwks(), true), List.of(), Discovered.NONE);
@@ -50,7 +52,7 @@ public record IssuerKeys(KeySet keys, List<String> urls, Discovered discovered) 
             return new IssuerKeys(KeySet.parse(document.encode(), false), List.of(url), Discovered.NONE);
         }
         if (!issuer.issuer().equals(document.getValue("issuer"))) {
-            throw new IOException(url + " names another issuer: give it exactly as it stands there");
+            throw new IOException(url + " names another issuer: set the issuer exactly as that document has it");
         }
         String keysUrl = text(document, "jwks_uri");
         if (keysUrl.isEmpty()) {

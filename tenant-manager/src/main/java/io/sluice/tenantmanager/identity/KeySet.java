@@ -27,14 +27,22 @@ public record KeySet(List<JWK> usable, List<Skipped> skipped) {
     private static final Map<JWSAlgorithm, Curve> CURVES =
             Map.of(JWSAlgorithm.ES256, Curve.P_256, JWSAlgorithm.ES384, Curve.P_384, JWSAlgorithm.ES512, Curve.P_521);
 
-    /** @param id its {@code kid}, or else its place in the set */
+    /**
+     * A key that cannot be used.
+     *
+     * @param id its {@code kid}, or else its position in the set
+     */
     public record Skipped(String id, String reason) {
         public String sentence() {
             return "the issuer's key '" + id + "' is skipped, since " + reason;
         }
     }
 
-    /** @param stored whether the text goes into the control log, where no secret may be */
+    /**
+     * Parses a JWKS.
+     *
+     * @param stored whether the text will be stored in the control log, so that private keys must be refused
+     */
     static KeySet parse(String json, boolean stored) throws IOException {
         JsonArray entries = entries(json);
         List<JWK> usable = new ArrayList<>();
@@ -57,7 +65,7 @@ public record KeySet(List<JWK> usable, List<Skipped> skipped) {
         try {
             return Objects.requireNonNull(new JsonObject(json).getJsonArray("keys"));
         } catch (RuntimeException e) {
-            throw new IOException("the keys are no JWKS: give a JSON object with a list \"keys\" of public keys", e);
+            throw new IOException("the keys are not a JWKS: give a JSON object with a list \"keys\" of public keys", e);
         }
     }
 
@@ -94,7 +102,10 @@ public record KeySet(List<JWK> usable, List<Skipped> skipped) {
         return usable ? null : "it is neither RSA of 2048 to 4096 bits nor EC on a NIST curve";
     }
 
-    /** Signatures are verified on event loops, so no tenant may choose an RSA key that makes this slow. */
+    /**
+     * Returns whether an RSA key's size is allowed. Signatures are verified on event loops, so a tenant must not choose
+     * a slow key.
+     */
     static boolean isUsable(BigInteger modulus, BigInteger exponent) {
         return modulus.bitLength() >= MIN_RSA_BITS
                 && modulus.bitLength() <= MAX_RSA_BITS

@@ -4,7 +4,7 @@ import io.sluice.protocol.ErrorCode;
 import io.sluice.tenantmanager.api.AuthResult;
 import org.jspecify.annotations.Nullable;
 
-/** Why a JWT or a certificate is not accepted, in words for its holder. Has no stack trace. */
+/** Thrown when a JWT or a certificate is not accepted. Its message is sent to the client. It has no stack trace. */
 public final class LoginRefused extends Exception {
     private static final long serialVersionUID = 1;
     private static final int MAX_QUOTED_CHARS = 256;
@@ -21,7 +21,10 @@ public final class LoginRefused extends Exception {
         this.code = code;
     }
 
-    /** The same for a tenant that does not exist. */
+    /**
+     * Returns the refusal of a token from an untrusted issuer. An unknown tenant gets the same one, so that it reveals
+     * nothing.
+     */
     public static LoginRefused untrustedToken() {
         return untrustedToken("check tenant, issuer and keys");
     }
@@ -32,18 +35,23 @@ public final class LoginRefused extends Exception {
         return refused;
     }
 
-    /** For a cause that a client of any tenant may learn. */
+    /** Returns a refusal whose cause does not depend on the tenant, so that any client may see it. */
     static LoginRefused unusableToken(String cause) {
         return new LoginRefused("the token is not signed by a trusted issuer: " + cause);
     }
 
-    /** Makes a value from a token or a provider fit for a message and for logs. */
+    /**
+     * Shortens a value from a token or a provider and replaces its control characters, for use in messages and logs.
+     */
     static String quotable(@Nullable Object value) {
         String text = String.valueOf(value);
         return text.substring(0, Math.min(text.length(), MAX_QUOTED_CHARS)).replaceAll("\\p{C}", "?");
     }
 
-    /** What a tenant's client is told after this refusal by the tenant's issuer, and that by the sign-in provider. */
+    /**
+     * Combines this refusal by the tenant's issuer with the sign-in provider's refusal of the same token, and prefers
+     * the more specific one.
+     */
     public LoginRefused or(LoginRefused asPerson) {
         if (asPerson.untrustedToken) {
             return untrustedToken ? untrustedToken() : this;

@@ -27,7 +27,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * All HTTP requests of a node to identity providers.
+ * Makes all HTTP requests of a node to identity providers.
  *
  * <p><em>Invariants:</em> only origins that an admin has listed are called, and no redirect is followed. Safe for any
  * thread.
@@ -51,14 +51,14 @@ public final class ProviderCalls implements AutoCloseable {
         trust = new ProviderTrust(authoritiesFile);
     }
 
-    /** For origins that are not in force yet. */
+    /** Returns an instance that allows other origins, to test them before they are configured. */
     ProviderCalls withOrigins(List<String> listed) {
         ProviderCalls other = new ProviderCalls(() -> listed);
         other.trust = trust;
         return other;
     }
 
-    /** {@code scheme://host:port}; empty for anything but an HTTPS address or an HTTP address on loopback. */
+    /** Returns a URL's {@code scheme://host:port}, or empty unless it is HTTPS, or HTTP on loopback. */
     public static String originOf(String url) {
         try {
             URI uri = new URI(url);
@@ -85,7 +85,10 @@ public final class ProviderCalls implements AutoCloseable {
                 && origins.stream().map(ProviderCalls::originOf).anyMatch(origin::equals);
     }
 
-    /** Runs a task that blocks. Each lane has its own threads, so a provider that hangs delays no other. */
+    /**
+     * Runs a blocking task in the named thread pool, or lane. Each provider has its own lane, so one that hangs delays
+     * no other.
+     */
     <T> CompletableFuture<T> inLane(String lane, Callable<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
@@ -114,12 +117,17 @@ public final class ProviderCalls implements AutoCloseable {
         return lane;
     }
 
-    /** Blocks. */
+    /** Sends a GET request, and returns the JSON of the response. Blocks. */
     JsonObject get(String url) throws IOException {
         return call(url, "", "");
     }
 
-    /** Blocks. @param form body of a POST, or empty for a GET @param authorization that header, or empty */
+    /**
+     * Sends a request, and returns the JSON of the response. Blocks.
+     *
+     * @param form the body of a POST, or empty for a GET
+     * @param authorization the value of that header, or empty
+     */
     JsonObject call(String url, String form, String authorization) throws IOException {
         if (!allows(url)) {
             throw notListed(url);
@@ -161,7 +169,7 @@ public final class ProviderCalls implements AutoCloseable {
         return new IOException("nodes may not call " + url + ": an admin has to list its origin (sluice identity put)");
     }
 
-    /** The token endpoint works, and refuses the request (RFC 6749, section 5.2). */
+    /** Thrown when the token endpoint responds, but refuses the request (RFC 6749, section 5.2). */
     static final class Rejected extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -176,14 +184,17 @@ public final class ProviderCalls implements AutoCloseable {
         }
     }
 
-    /** Only an error of the token endpoint shows its body: a tenant may have chosen any other path. */
+    /**
+     * Reads a response. Only an error of the token endpoint reveals its body, because a tenant may have chosen any
+     * other URL.
+     */
     private static JsonObject answer(HttpURLConnection http, boolean ofTokens) throws IOException {
         int status = http.getResponseCode();
         if (ofTokens && status >= HttpURLConnection.HTTP_BAD_REQUEST && status <= HttpURLConnection.HTTP_FORBIDDEN) {
             throw new Rejected(status, errorBody(http));
         }
         if (status != HttpURLConnection.HTTP_OK) {
-            throw new IOException("it answers with the status " + status);
+            throw new IOException("it responds with status " + status);
         }
         return json(http.getInputStream(), ofTokens ? 2 * MAX_BYTES : MAX_BYTES);
     }
@@ -199,12 +210,12 @@ public final class ProviderCalls implements AutoCloseable {
     private static JsonObject json(InputStream in, int maxBytes) throws IOException {
         byte[] body = in.readNBytes(maxBytes + 1);
         if (body.length > maxBytes) {
-            throw new IOException("its answer has more than " + maxBytes + " bytes");
+            throw new IOException("its response has more than " + maxBytes + " bytes");
         }
         try {
             return new JsonObject(Buffer.buffer(body));
         } catch (RuntimeException e) {
-            throw new IOException("its answer is no JSON object", e);
+            throw new IOException("its response is not a JSON object", e);
         }
     }
 

@@ -19,7 +19,10 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The authorities of providers' HTTPS: Java's, and those in {@code admin.providerCa}. Safe for any thread. */
+/**
+ * Provides the TLS sockets for calls to identity providers. They trust Java's default certificate authorities, and
+ * those in {@code admin.providerCa}. Safe for any thread.
+ */
 public final class ProviderTrust {
     private final String file;
     private String pem = "";

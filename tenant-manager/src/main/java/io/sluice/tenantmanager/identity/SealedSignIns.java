@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Joins an ID token and claims from the provider's UserInfo endpoint into one token, sealed with the cluster's secret.
- * So nodes need no sessions for providers that keep groups out of the ID token. Safe for any thread.
+ * Combines an ID token and claims from the provider's UserInfo endpoint into one token, encrypted with the cluster's
+ * secret. Nodes therefore need no server-side sessions for providers that omit the groups from the ID token. Safe for
+ * any thread.
  */
 final class SealedSignIns {
     /** Has the shape that {@code Credential.Key.isToken} looks for. */

@@ -12,15 +12,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What a JWT or a certificate says of its holder, once its signature is verified. Immutable.
+ * The claims of a JWT or a certificate whose signature has been verified. Immutable.
  *
- * @param signer the key or the authority that vouches for it
+ * @param signer the issuer's key or the certificate authority that signed them
  */
 public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Object signer) {
     private static final int MAX_NAME_CHARS = 128;
     private static final String SERIAL = "serial=";
     private static final String CLIENTS = "client_id=";
-    /** A string and the reference to it, without its characters. */
+    /** The heap of a string and the reference to it, without its characters. */
     private static final int TEXT_BYTES = 56;
 
     public List<String> values(String claim) {
@@ -28,8 +28,8 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
     }
 
     /**
-     * The values that may give rights. Anybody can put an address or a phone number into their profile, so one that the
-     * provider calls unverified counts in no claim but {@code sub}.
+     * Returns the values of a claim that may grant permissions. Anybody can put an email address or a phone number into
+     * their profile. So a value that the provider marks as unverified is dropped from every claim except {@code sub}.
      */
     public List<String> verified(String claim) {
         if (denies(claim + "_verified")) {
@@ -49,7 +49,7 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         return values(flag).stream().anyMatch(value -> !value.equalsIgnoreCase("true") && !value.equals("1"));
     }
 
-    /** For a login that was given no rights: names the cause if it lies in this claim. */
+    /** Throws if the claim has unverified values. Callers use it to explain why a login matched no rule. */
     public void requireVerified(String claim) throws LoginRefused {
         if (!verified(claim).equals(values(claim))) {
             throw new LoginRefused(
@@ -58,7 +58,7 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         }
     }
 
-    /** What a connection holds for these claims. */
+    /** Returns the heap that these claims take in a connection. */
     public long heapBytes() {
         long bytes = 0;
         for (Map.Entry<String, List<String>> claim : claims.entrySet()) {
@@ -74,9 +74,12 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         return TEXT_BYTES + (long) TextHeap.bytes(text);
     }
 
-    /** The first value that one of these claims has, made fit for logs. Permissions use it, so it stays distinct. */
+    /**
+     * Returns the first verified value of these claims, sanitized for logs. Permissions use the name, so different
+     * values give different names.
+     */
     public String name(String... preferred) {
-        // A name with $ gets nothing from permissions for one device's topics.
+        // A name that begins with $ matches no permission for one device's MQTT topics.
         String name = Stream.of(preferred)
                 .flatMap(claim -> verified(claim).stream())
                 .filter(value -> !value.isEmpty())
@@ -86,14 +89,21 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         return fit.equals(name) ? name : "$" + fit + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Tools print a serial number in either case, with colons or leading zeros; all of these must revoke it. */
+    /**
+     * Normalizes a revocation. Tools print a serial number in either case, with colons or with leading zeros, and all
+     * of these must match.
+     */
     public static String revocation(String claim) {
         String digits =
                 claim.startsWith(SERIAL) ? claim.substring(SERIAL.length()).replace(":", "") : "";
         return digits.matches("\\p{XDigit}+") ? SERIAL + new BigInteger(digits, 16).toString(16) : claim;
     }
 
-    /** @param revoked each {@code CLAIM=VALUE} */
+    /**
+     * Throws if the claims have expired or are revoked.
+     *
+     * @param revoked each {@code CLAIM=VALUE}
+     */
     public void requireCurrent(long nowMs, Set<String> revoked) throws LoginRefused {
         if (expiresMs <= nowMs) {
             throw new LoginRefused("the credential expired at " + Instant.ofEpochMilli(expiresMs) + ": get a new one");
@@ -107,7 +117,12 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
         }
     }
 
-    /** @param accepted values of {@code aud}; {@code client_id=A,B} stands for these clients' tokens that have none */
+    /**
+     * Throws unless the token is for an accepted audience.
+     *
+     * @param accepted values of {@code aud}; {@code client_id=A,B} accepts those clients' tokens that have no
+     *     {@code aud}
+     */
     public void requireAudience(List<String> accepted) throws LoginRefused {
         if (values("aud").isEmpty()) {
             if (accepted.stream()

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The holder of a valid token of the sign-in provider, with the grants of their groups. Immutable. */
+/** A person with a valid token of the sign-in provider, and the grants of their user groups. Immutable. */
 public record SignedInPerson(String name, List<SignInProvider.Grant> grants, SignedClaims signed) {
 
     public static SignedInPerson of(SignedClaims signed, SignInProvider provider, long nowMs) throws LoginRefused {
@@ -45,7 +45,7 @@ public record SignedInPerson(String name, List<SignInProvider.Grant> grants, Sig
                 || signed.claims().containsKey("has" + claim);
     }
 
-    /** The highest one. */
+    /** Returns the highest operator role that the person's grants give. */
     public Optional<OperatorRole> role() {
         return grants.stream()
                 .flatMap(grant -> Stream.ofNullable(grant.role()))
@@ -60,7 +60,7 @@ public record SignedInPerson(String name, List<SignInProvider.Grant> grants, Sig
                 .toList();
     }
 
-    /** Of all groups together. */
+    /** Returns the union of the permissions that the person's grants give in a tenant. */
     public List<String> permissionsIn(String tenant) {
         return grants.stream()
                 .filter(grant -> tenant.equals(grant.tenant()))

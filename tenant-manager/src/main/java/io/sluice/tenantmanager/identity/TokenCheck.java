@@ -19,11 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies JWTs with the keys that a node has. Safe for any thread; never blocks. */
+/** Verifies JWTs with the issuers' keys that this node has cached. Safe for any thread; never blocks. */
 public final class TokenCheck {
 
     private static final long CLOCK_SKEW_MS = 60_000;
-    /** In base64 again, as HTTP Basic has it, such a token still fits into the head of a request. */
+    /** A token of this length still fits into a request's headers after HTTP Basic has encoded it in base64 again. */
     private static final int MAX_TOKEN_CHARS = 24 * 1024;
     /** No rule can name a longer claim. */
     private static final int MAX_CLAIM_NAME_CHARS = 256;
@@ -33,7 +33,7 @@ public final class TokenCheck {
 
     private final IssuerCache issuers;
     private final LongSupplier nowMs;
-    /** Which key signed a token, by its hash. Callers over HTTP show the same token with each request. */
+    /** The key that verified each token, by the token's hash. HTTP clients send the same token with every request. */
     private final Map<String, JWK> verified = new ConcurrentHashMap<>();
 
     public TokenCheck(IssuerCache issuers, LongSupplier nowMs) {
@@ -41,7 +41,7 @@ public final class TokenCheck {
         this.nowMs = nowMs;
     }
 
-    /** Checks issuer, signature and start; the caller checks audience and expiry. */
+    /** Verifies the issuer, the signature and the start of validity. The caller checks the audience and the expiry. */
     public SignedClaims verify(String token, @Nullable TokenIssuer issuer) throws LoginRefused {
         requireSize(token);
         if (SealedSignIns.isSealed(token)) {

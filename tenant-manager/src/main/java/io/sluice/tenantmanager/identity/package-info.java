@@ -1,4 +1,6 @@
-/** Checks JWTs and certificates. Keys of providers are fetched ahead, so that no login waits (ADR 0092). */
+/**
+ * Verifies JWTs and client certificates. The providers' keys are fetched in advance, so that no login waits (ADR 0092).
+ */
 @NullMarked
 package io.sluice.tenantmanager.identity;
 

@@ -3,11 +3,11 @@ package io.sluice.tenantmanager.lease;
 import io.sluice.tenantmanager.api.Limits;
 
 /**
- * What the cluster's bucket holds if no other node has used it since its last answer. Not safe for threads: its bucket
- * guards it.
+ * Estimates the tokens in the cluster's bucket, assuming that no other node has used it since its last response. Not
+ * thread-safe: the {@link LeasedBucket} guards it.
  *
- * <p>That bucket has some <i>headroom</i> beyond the burst. A node pays some tokens later than it grants them, and a
- * full bucket is not refilled meanwhile. Without headroom, the next burst would lack those tokens.
+ * <p>The cluster's bucket has some <i>headroom</i> beyond the burst. A node pays for some tokens after it has granted
+ * them, and a full bucket is not refilled meanwhile. Without headroom, the next burst would lack those tokens.
  */
 final class ClusterEstimate {
     private static final int HEADROOMS_PER_SECOND = 20;
@@ -27,7 +27,7 @@ final class ClusterEstimate {
         return Math.min(Math.max(1, rate.perSecond() / HEADROOMS_PER_SECOND), rate.burst() / HEADROOMS_PER_BURST);
     }
 
-    /** The rate and the capacity of the cluster's bucket for a limit. */
+    /** Returns the rate and the capacity, with headroom, of the cluster's bucket for a limit. */
     static Limits.Rate inGrid(Limits.Rate rate) {
         return new Limits.Rate(
                 rate.perSecond(), rate.burst() + Math.min(headroom(rate), Long.MAX_VALUE - rate.burst()));
@@ -39,10 +39,11 @@ final class ClusterEstimate {
     }
 
     /**
-     * Takes an answer over. It is rounded down, and was true at some moment of the call. So the estimate is more exact
-     * as long as the answer agrees with it.
+     * Updates the estimate from a response. The response is rounded down, and was true at some moment during the call.
+     * So the estimate is kept, as the more exact value, if the response agrees with it.
      *
-     * @param expected what the call would have left at {@code sentNs}, by the estimate
+     * @param left the tokens that the response reports
+     * @param expected the tokens that the call would have left at {@code sentNs}, by the estimate
      */
     void learn(long left, double expected, long sentNs, long nowNs) {
         double refilled = (nowNs - sentNs) / NS_PER_S * perSecond;
@@ -58,7 +59,7 @@ final class ClusterEstimate {
         return level.level(nowNs);
     }
 
-    /** ns until it holds that many; 0 if it does. */
+    /** Returns the nanoseconds until the cluster's bucket has that many tokens; 0 if it has them now. */
     long waitNs(long tokens, long nowNs) {
         return level.waitNs((double) tokens, nowNs);
     }

@@ -15,29 +15,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The last {@link DemandReport} of each node, and the shares that follow from them (docs/adr/0253).
+ * Stores the last {@link DemandReport} of each node, and computes from them this node's share of each rate. The shares
+ * apply while some node is cut off from Hazelcast (docs/adr/0253).
  *
- * <p><i>Invariants:</i> nodes that have the same reports compute shares that add up to 1. For that, a node goes by its
- * own last report too. A node that does not report keeps an even share. Safe for any thread.
+ * <p><i>Invariants:</i> nodes that have the same reports compute shares that add up to 1. To ensure this, a node also
+ * uses its own last report instead of its current demand. A node that does not report keeps an even share. Safe for any
+ * thread.
  */
 final class DemandBoard {
-    /** A report names at most so many buckets, those with the highest demand. The others count as quiet. */
+    /** A report lists at most this many buckets, those with the highest demand. The others count as idle. */
     static final int MAX_WANTS = 2_000;
 
-    /** Reports come once a second, and late from a node that is short of CPU. */
+    /** Reports are sent once a second, but a node that is short of CPU sends them late. */
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Queue<LeasedBucket> used = new ConcurrentLinkedQueue<>();
-    private final Map<String, Heard> heard = new HashMap<>();
+    private final Map<String, Received> received = new HashMap<>();
     private DemandReport own = new DemandReport("", Map.of());
     private long roundNs;
     private volatile Reports reports = new Reports(own, List.of(), Set.of());
 
-    private record Heard(DemandReport report, long atNs) {}
+    private record Received(DemandReport report, long atNs) {}
 
     /**
-     * @param others the latest first
-     * @param cutOffElsewhere keys of the buckets that another node uses without the grid
+     * @param others the reports of the other nodes, the latest first
+     * @param cutOffElsewhere the keys of the buckets that another node uses without Hazelcast
      */
     private record Reports(DemandReport own, List<DemandReport> others, Set<String> cutOffElsewhere) {}
 
@@ -45,7 +47,7 @@ final class DemandBoard {
         this.roundNs = nowNs;
     }
 
-    /** The bucket is asked for its demand in each round, until it is quiet. */
+    /** Includes the bucket in each round, until its demand is low. */
     void follow(LeasedBucket bucket) {
         used.add(bucket);
     }
@@ -69,20 +71,20 @@ final class DemandBoard {
                         .sorted(Comparator.comparingDouble(Want::part).reversed())
                         .limit(MAX_WANTS)
                         .collect(Collectors.toMap(Want::key, want -> want, (one, other) -> one)));
-        heard.values().removeIf(each -> nowNs - each.atNs > EXPIRY_NS);
+        received.values().removeIf(each -> nowNs - each.atNs > EXPIRY_NS);
         publish();
         return own;
     }
 
-    synchronized void heard(DemandReport report, long nowNs) {
-        heard.put(report.node(), new Heard(report, nowNs));
+    synchronized void receive(DemandReport report, long nowNs) {
+        received.put(report.node(), new Received(report, nowNs));
         publish();
     }
 
     private void publish() {
-        List<DemandReport> others = heard.values().stream()
-                .sorted(Comparator.comparingLong(Heard::atNs).reversed())
-                .map(Heard::report)
+        List<DemandReport> others = received.values().stream()
+                .sorted(Comparator.comparingLong(Received::atNs).reversed())
+                .map(Received::report)
                 .toList();
         Set<String> cutOff = new HashSet<>();
         for (DemandReport other : others) {
@@ -92,8 +94,9 @@ final class DemandBoard {
     }
 
     /**
-     * The part of a rate that this node may grant, above 0 and up to 1. A node that the grid answers keeps to its share
-     * too while another one is cut off, since the cluster's bucket does not count what that one grants.
+     * Returns the part of a rate that this node may grant, above 0 and up to 1. A node that reaches Hazelcast is also
+     * limited to its share while another node is cut off, because the cluster's bucket does not count what that node
+     * grants.
      */
     double shareOf(String key, boolean cutOff, int sharers) {
         Reports now = reports;
@@ -111,8 +114,8 @@ final class DemandBoard {
     }
 
     /**
-     * Returns the first node's share of the pool. If there is enough, what nobody wants is divided evenly.
-     * Otherwise modest nodes get what they want, and the others divide the rest evenly (max-min fairness).
+     * Returns the first node's share of the pool. If the pool covers all demands, the surplus is divided evenly.
+     * Otherwise nodes with a small demand get all of it, and the others divide the rest evenly (max-min fairness).
      */
     private static double fairShare(double[] parts, double pool) {
         double first = parts[0];

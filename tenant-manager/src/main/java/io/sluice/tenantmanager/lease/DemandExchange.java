@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Sends this node's {@link DemandReport} to the others once a second, and receives theirs. It uses the event bus, which
- * works without the grid. A node before format 6 has no receiver, and drops the reports. Safe for any thread.
+ * Sends this node's {@link DemandReport} to the other nodes once a second, and receives theirs. It uses the event bus,
+ * which works while Hazelcast is unavailable. A node before format version 6 drops the reports. Safe for any thread.
  */
 public final class DemandExchange implements AutoCloseable {
     private static final String ADDRESS = "limits.demand@";
@@ -23,9 +23,9 @@ public final class DemandExchange implements AutoCloseable {
         this.vertx = vertx;
         DemandBoard board = source.demands();
         this.consumer = vertx.eventBus()
-                .consumer(ADDRESS + self, message -> board.heard(DemandReport.of(message.body()), source.nowNs()));
+                .consumer(ADDRESS + self, message -> board.receive(DemandReport.of(message.body()), source.nowNs()));
         this.timer = vertx.setPeriodic(EVERY_MS, tick -> {
-            // Also an empty one: it says that this node does not claim an even share.
+            // An empty report is sent too. It says that this node does not need an even share.
             JsonObject report = board.report(self, source.nowNs()).toJson();
             nodes.get().stream()
                     .filter(node -> !node.equals(self))

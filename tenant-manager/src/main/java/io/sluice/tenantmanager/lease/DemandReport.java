@@ -5,17 +5,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What one node wants of the rates that its clients use much. Immutable.
+ * One node's report of its demand for each rate that its clients use heavily. Immutable.
  *
- * @param wants by the key of their bucket
+ * @param wants the demands, by the key of their bucket
  */
 record DemandReport(String node, Map<String, Want> wants) {
-    /** Parts travel as whole numbers, so that all nodes compute with the same ones. */
+    /** Demands are sent as whole thousandths, so that all nodes compute with the same values. */
     private static final double PER_MILLE = 1_000;
 
     /**
-     * @param part of the rate, up to 1
-     * @param cutOff whether the node grants its share without the grid
+     * The demand for one rate.
+     *
+     * @param part the fraction of the rate, up to 1
+     * @param cutOff whether the node grants its share without Hazelcast
      */
     record Want(String key, double part, boolean cutOff) {
         Want {

@@ -10,29 +10,31 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part of a token bucket that all nodes share.
+ * One node's view of a token bucket that all nodes share in Hazelcast. It grants tokens from a local lease, so that no
+ * request waits for the network.
  *
- * <p>Tokens must be in two places. The {@link NodeShare} counts only what this node grants, as the bucket of a node
- * alone would. The cluster's bucket counts what all nodes grant, and this node knows it from its last answer
- * ({@link ClusterEstimate}).
+ * <p>A token must be available in two places. The {@link NodeShare} counts only what this node grants, like the bucket
+ * of a single node. The cluster's bucket counts what all nodes grant, and {@link ClusterEstimate} estimates it from its
+ * last response.
  *
- * <p><i>Held</i>: tokens that are leased and not spent; below 0, tokens that are spent and not paid for yet. When this
- * number runs low the bucket <i>settles</i> in the background: it pays what it owes, leases what a tenth of a second
- * may need, and learns the level of the cluster's bucket. Everything spent is paid for in the end. So the rate holds
- * over all nodes, whatever the load on each. A small debt is paid only after {@link #SMALL_DEBT_NS}, and brings no
- * lease. Otherwise each single message of a quiet tenant would cost several calls of the grid.
+ * <p>The <i>local balance</i> is the tokens that are leased and not spent. Below 0, it is tokens that are spent and not
+ * yet paid for. When it runs low, the bucket <i>settles</i> in the background: it pays its debt, leases tokens for
+ * about a tenth of a second, and updates the estimate. Every spent token is paid for in the end, so the rate applies to
+ * the sum over all nodes. A small debt is paid only after {@link #SMALL_DEBT_NS}, and without a new lease. Otherwise
+ * each message of a quiet tenant would cost several calls to Hazelcast.
  *
- * <p>A caller that may refuse first {@linkplain #inquire inquires}. That leases the tokens at once, unless the outcome
- * is certain without the grid.
+ * <p>A caller that refuses requests first calls {@link #inquire}. That leases the tokens at once, unless the outcome is
+ * certain without Hazelcast.
  *
- * <p><i>Cut off</i>: the grid fails, answers late, does not answer most nodes, or this node is on the smaller side of a
- * split. Then the share alone decides, and is sized by the {@link DemandBoard}. The node still pays for what it grants
- * meanwhile, at most what its share lacks to be full: older tokens would have been refilled.
+ * <p>The bucket is <i>cut off</i> while Hazelcast fails, responds late or does not respond to most nodes, or while this
+ * node is on the smaller side of a network split. Then only the share decides, and the {@link DemandBoard} sizes it.
+ * The node still pays for what it grants meanwhile, but at most what its share lacks to be full, because older tokens
+ * would have been refilled.
  *
- * <p>Safe for any thread. Neither the grid nor a waiting caller is called under this object's lock.
+ * <p>Safe for any thread. It calls neither Hazelcast nor a waiting caller under its lock.
  */
 final class LeasedBucket implements TokenBucket {
-    /** A lease is worth so much of the limit, over all nodes together. */
+    /** The leases of all nodes together cover this many seconds of the rate. */
     private static final double LEASE_S = 0.1;
 
     private static final double NS_PER_S = 1e9;
@@ -55,21 +57,21 @@ final class LeasedBucket implements TokenBucket {
     private final ClusterEstimate cluster;
     private final RecentDemand demand = new RecentDemand();
     private Limits.Rate rate;
-    private long held;
+    private long localBalance;
 
-    /** Only grows, but for tokens that are given back. */
+    /** The tokens that were ever taken, less those that were returned. */
     private long spent;
 
     private long spentAtCheck;
     private long usedNs;
 
-    /** What waiting callers need of the next settlement. */
+    /** The tokens that waiting callers need from the next settlement. */
     private long wanted;
 
-    /** Whether a caller was paced since the last call, although the cluster should have had its tokens. */
+    /** Whether a caller was throttled since the last call, although the cluster's bucket should have had its tokens. */
     private boolean leaseRanOut;
 
-    /** For the callers that inquire. */
+    /** The future on which the callers of {@link #inquire} wait. */
     private @Nullable CompletableFuture<Void> answer;
 
     /** Whether a caller has inquired since tokens were last taken. */
@@ -83,11 +85,11 @@ final class LeasedBucket implements TokenBucket {
     private long roundTripNs;
     private long waitedForGridNs;
 
-    /** Whether the last settlement got less than it asked for. */
+    /** Whether the last settlement got fewer tokens than it requested. */
     private boolean emptied;
 
     /** Whether a caller was refused by the estimate since the last call. */
-    private boolean doubted;
+    private boolean refusedByEstimate;
 
     private boolean cutOff;
     private boolean configured;
@@ -97,12 +99,14 @@ final class LeasedBucket implements TokenBucket {
     private boolean checkPlanned;
     private boolean retryPlanned;
 
-    /** How often the bucket has reconnected. A retry that was planned in an earlier outage does nothing. */
+    /** Counts the reconnections, so that a retry that was scheduled in an earlier outage does nothing. */
     private int generation;
 
     /**
-     * @param probes whether it only finds out if the grid answers: the other nodes want to know
-     * @param levelBefore the estimate of the cluster's bucket when it was sent
+     * One settlement with the cluster's bucket.
+     *
+     * @param probes whether the call only tests if Hazelcast responds, which this node reports to the others
+     * @param levelBefore the estimate of the cluster's bucket when the call was sent
      */
     private record Call(
             Limits.Rate rate,
@@ -127,12 +131,12 @@ final class LeasedBucket implements TokenBucket {
         this.cluster = new ClusterEstimate(rate, nowNs);
     }
 
-    /** Otherwise the first use settles, as after an idle time. */
+    /** Schedules a settlement before the first use. Otherwise the first use settles, as after an idle time. */
     synchronized void settleInAdvance() {
         plan(source.nowNs());
     }
 
-    /** Returns the time, and sizes the share for it. */
+    /** Resizes the share to the current demands, and returns the time. */
     private long now() {
         share.resize(source.demands().shareOf(key, cutOff, source.sharers()));
         return source.nowNs();
@@ -145,31 +149,34 @@ final class LeasedBucket implements TokenBucket {
         }
         long nowNs = now();
         share.add(-tokens, nowNs);
-        held -= tokens;
+        localBalance -= tokens;
         spent += tokens;
         boolean busy = nowNs - usedNs < IDLE_NS;
         usedNs = nowNs;
         reportDemand();
-        if (inquired && -held > mayOwe(nowNs) / 2) {
-            // Before the next caller has to wait for it. A lease would cost a quiet tenant two further calls.
+        if (inquired && -localBalance > mayOwe(nowNs) / 2) {
+            // Settles before the next caller has to wait. It leases only if the bucket is busy, because a lease would
+            // cost a quiet tenant two further calls.
             plan(nowNs, busy);
-        } else if (held < 0) {
-            planFor(-held, nowNs);
-        } else if (held > 0 && held < leaseSize() / 2) {
+        } else if (localBalance < 0) {
+            planFor(-localBalance, nowNs);
+        } else if (localBalance > 0 && localBalance < leaseSize() / 2) {
             plan(nowNs);
         }
         inquired = false;
         return pauseFor(0, nowNs);
     }
 
-    /** What is more than a lease goes on to the cluster's bucket: another node may want it. */
+    /**
+     * Returns tokens to the lease. Tokens beyond the size of a lease go back to the cluster's bucket, for other nodes.
+     */
     @Override
     public synchronized void giveBack(long tokens) {
         share.add(tokens, now());
-        held += tokens;
+        localBalance += tokens;
         spent -= tokens;
         if (!cutOff && !closed) {
-            returnToGrid(Math.min(tokens, held - leaseSize()));
+            returnToGrid(Math.min(tokens, localBalance - leaseSize()));
         }
         watchLease();
     }
@@ -178,18 +185,18 @@ final class LeasedBucket implements TokenBucket {
     public synchronized long waitNs(long tokens) {
         long nowNs = now();
         long max = Math.min(tokens, rate.burst());
-        if (max > held) {
+        if (max > localBalance) {
             wanted = Math.max(wanted, max);
-            planFor(max - held, nowNs);
+            planFor(max - localBalance, nowNs);
         }
         return pauseFor(max, nowNs);
     }
 
-    /** ns until a caller that is paced may take that many. */
+    /** Returns the nanoseconds until a throttled caller may take that many tokens. */
     private long pauseFor(long tokens, long nowNs) {
-        long missing = tokens - held;
+        long missing = tokens - localBalance;
         long waitNs = share.waitNs(tokens, source.sharers(), nowNs);
-        if (!cutOff && missing > 0 && missing > trusted(nowNs)) {
+        if (!cutOff && missing > 0 && missing > maxUnsettled(nowNs)) {
             boolean leaseIsShort = waitNs == 0 && missing <= cluster.level(nowNs);
             leaseRanOut |= leaseIsShort;
             if (leaseIsShort && call != null && nowNs - sentNs > SLOW_NS) {
@@ -197,11 +204,11 @@ final class LeasedBucket implements TokenBucket {
             }
             waitNs = Math.max(waitNs, Math.max(ASK_AGAIN_NS, cluster.waitNs(missing, nowNs)));
         }
-        return heldBack(waitNs, nowNs);
+        return recordWait(waitNs, nowNs);
     }
 
-    /** What this node may owe for paced callers before the grid answers. */
-    private double trusted(long nowNs) {
+    /** Returns the debt that this node may run up for throttled callers before Hazelcast responds. */
+    private double maxUnsettled(long nowNs) {
         double level = Math.min(cluster.level(nowNs), (double) rate.burst());
         return Math.max(Math.min(level, 1), level / (2.0 * source.sharers()));
     }
@@ -216,7 +223,7 @@ final class LeasedBucket implements TokenBucket {
         inquired = true;
         // A full share admits a request that is larger, but no settlement leases more than the share has.
         max = Math.min(max, share.tokens(nowNs));
-        if (max - held <= mayOwe(nowNs) || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
+        if (max - localBalance <= mayOwe(nowNs) || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
             return null;
         }
         if (answer == null) {
@@ -228,28 +235,31 @@ final class LeasedBucket implements TokenBucket {
         return answer;
     }
 
-    /** What this node may owe for callers that inquire. Of a low rate it is one token, while there are plenty. */
+    /**
+     * Returns the debt that this node may run up for callers that inquire. For a low rate it is one token, while the
+     * cluster's bucket is at least half full.
+     */
     private long mayOwe(long nowNs) {
         long lease = Math.max(leaseSize(), cluster.level(nowNs) >= rate.burst() / 2.0 ? 1 : 0);
-        return Math.max(0, Math.min(lease, Math.min(ClusterEstimate.headroom(rate), (long) trusted(nowNs))));
+        return Math.max(0, Math.min(lease, Math.min(ClusterEstimate.headroom(rate), (long) maxUnsettled(nowNs))));
     }
 
     @Override
     public synchronized long shortfallNs(long tokens) {
         long nowNs = now();
         long max = Math.min(tokens, rate.burst());
-        long clusterNs = cutOff || max <= held ? 0 : cluster.waitNs(max - held, nowNs);
+        long clusterNs = cutOff || max <= localBalance ? 0 : cluster.waitNs(max - localBalance, nowNs);
         if (clusterNs > 0) {
             // Another node may have returned a lease.
-            doubted = true;
+            refusedByEstimate = true;
             plan(nowNs);
         }
-        return heldBack(Math.max(clusterNs, share.waitNs(max, source.sharers(), nowNs)), nowNs);
+        return recordWait(Math.max(clusterNs, share.waitNs(max, source.sharers(), nowNs)), nowNs);
     }
 
-    private long heldBack(long waitNs, long nowNs) {
+    private long recordWait(long waitNs, long nowNs) {
         if (waitNs > 0) {
-            demand.heldBack();
+            demand.markThrottled();
             reportDemand();
             if (cutOff || !share.isWhole()) {
                 waitedForGridNs = nowNs;
@@ -264,7 +274,10 @@ final class LeasedBucket implements TokenBucket {
         }
     }
 
-    /** Ends a round of the {@link DemandBoard}. Returns null if the bucket is quiet: then the board forgets it. */
+    /**
+     * Ends a round of the {@link DemandBoard} and returns the demand. Returns null if that is low, and the board then
+     * drops the bucket.
+     */
     synchronized DemandReport.@Nullable Want want(double seconds) {
         double part = demand.endRound(spent, rate.perSecond() * seconds);
         return closed || !demand.isHigh() ? null : new DemandReport.Want(key, part, cutOff);
@@ -278,14 +291,14 @@ final class LeasedBucket implements TokenBucket {
     @Override
     public synchronized long spare() {
         long nowNs = now();
-        return cutOff ? share.tokens(nowNs) : Math.min(share.tokens(nowNs), held + (long) trusted(nowNs));
+        return cutOff ? share.tokens(nowNs) : Math.min(share.tokens(nowNs), localBalance + (long) maxUnsettled(nowNs));
     }
 
     @Override
     public synchronized long available() {
         long nowNs = now();
         long own = share.tokens(nowNs);
-        return cutOff ? own : Math.min(own, held + (long) Math.floor(cluster.level(nowNs)));
+        return cutOff ? own : Math.min(own, localBalance + (long) Math.floor(cluster.level(nowNs)));
     }
 
     @Override
@@ -297,7 +310,7 @@ final class LeasedBucket implements TokenBucket {
         cluster.configure(changed, nowNs);
         share.configure(changed, nowNs);
         // A lease of a higher rate would be a burst of the lower one.
-        held = Math.min(held, leaseSize());
+        localBalance = Math.min(localBalance, leaseSize());
         plan(nowNs);
     }
 
@@ -310,15 +323,18 @@ final class LeasedBucket implements TokenBucket {
                     source.reconnected();
                 }
                 outage.answered();
-                returnToGrid(held);
+                returnToGrid(localBalance);
             }
         }
         wake();
     }
 
-    /** Settles soon, unless only a few tokens are missing of a bucket that should have plenty. */
+    /**
+     * Schedules a settlement: soon, or after a long delay if only a few tokens are missing and the cluster should have
+     * plenty.
+     */
     private void planFor(long missing, long nowNs) {
-        if (missing > Math.min(trusted(nowNs) / 2, rate.perSecond() * LEASE_S)) {
+        if (missing > Math.min(maxUnsettled(nowNs) / 2, rate.perSecond() * LEASE_S)) {
             plan(nowNs);
         } else if (!smallDebtPlanned && !cutOff) {
             smallDebtPlanned = true;
@@ -329,14 +345,14 @@ final class LeasedBucket implements TokenBucket {
     private void paySmallDebt() {
         synchronized (this) {
             smallDebtPlanned = false;
-            if (cutOff || held >= 0 || planned) {
+            if (cutOff || localBalance >= 0 || planned) {
                 return;
             }
         }
         settle(false);
     }
 
-    /** Settles soon, in the background. A bucket that is cut off has its retries instead. */
+    /** Schedules a settlement in the background, unless the bucket is cut off and has its retries instead. */
     private void plan(long nowNs) {
         plan(nowNs, true);
     }
@@ -356,8 +372,8 @@ final class LeasedBucket implements TokenBucket {
     }
 
     /**
-     * Time between two settlements. While the cluster's bucket is about empty, each brings only what came in since the
-     * last one, so they may be rarer; not so rare that the bucket fills up meanwhile.
+     * Returns the minimum time between two settlements. While the cluster's bucket is nearly empty, each one gets only
+     * the refill since the last. They may then be rarer, but not so rare that the bucket fills up meanwhile.
      */
     private long pauseNs(long nowNs) {
         if (cluster.level(nowNs) >= rate.perSecond() * LEASE_S) {
@@ -367,7 +383,7 @@ final class LeasedBucket implements TokenBucket {
         return Math.max(SHORTEST_PAUSE_NS, Math.min(quarterNs, LONGEST_PAUSE_NS));
     }
 
-    /** Only in the background. */
+    /** Performs one settlement. It runs only on the background thread. */
     private void settle(boolean leases) {
         Call begun = begin(leases);
         if (begun != null) {
@@ -379,7 +395,7 @@ final class LeasedBucket implements TokenBucket {
         wake();
     }
 
-    /** Null if there is nothing to ask. */
+    /** Creates the call for a settlement, or returns null if none is needed or one is under way. */
     private synchronized @Nullable Call begin(boolean leases) {
         if (call != null || closed) {
             return null;
@@ -390,29 +406,29 @@ final class LeasedBucket implements TokenBucket {
             cutOff(nowNs);
         }
         if (cutOff) {
-            held = Math.max(held, -share.missing(nowNs));
+            localBalance = Math.max(localBalance, -share.missing(nowNs));
         }
-        long owed = probes ? 0 : Math.max(0, -held);
-        long ahead = cutOff || !leases && answer == null ? 0 : Math.max(0, leaseTarget(nowNs) - Math.max(0, held));
+        long owed = probes ? 0 : Math.max(0, -localBalance);
+        long ahead = cutOff || !leases && answer == null ? 0 : Math.max(0, leaseTarget(nowNs) - Math.max(0, localBalance));
         wanted = 0;
-        if (owed == 0 && ahead == 0 && configured && !cutOff && !doubted) {
+        if (owed == 0 && ahead == 0 && configured && !cutOff && !refusedByEstimate) {
             return null;
         }
         Call begun = new Call(rate, !configured, probes, owed, ahead, cluster.level(nowNs), nowNs);
         call = begun;
         sentNs = nowNs;
         leaseRanOut = false;
-        doubted = false;
+        refusedByEstimate = false;
         source.run(() -> late(begun), LATE_NS);
         return begun;
     }
 
-    /** What the node wants to hold after a settlement. */
+    /** Returns the local balance that a settlement should reach. */
     private long leaseTarget(long nowNs) {
-        // A lease must last until the next answer, however long the grid takes.
+        // A lease must last until the next response, however long Hazelcast takes.
         long perRoundTrip = (long) (roundTripNs / NS_PER_S * rate.perSecond());
         if (answer != null) {
-            // The callers have told what they need. A lease beyond that costs a quiet tenant two further calls.
+            // The callers have stated what they need. A lease beyond that would cost a quiet tenant two further calls.
             long needed = Math.min(wanted, share.tokens(nowNs) + perRoundTrip);
             return needed + (nowNs - sentNs >= IDLE_NS ? 0 : leaseSize());
         }
@@ -422,7 +438,10 @@ final class LeasedBucket implements TokenBucket {
         return Math.max(wanted, leaseSize() + (leaseRanOut ? perRoundTrip : 0));
     }
 
-    /** Small against the burst too: what one node holds, another can't spend. */
+    /**
+     * Returns the size of a lease. It is also limited by the burst, because other nodes cannot spend what one node has
+     * leased.
+     */
     private long leaseSize() {
         return (long) (Math.min(rate.perSecond() * LEASE_S, rate.burst() / 2.0) / source.sharers());
     }
@@ -434,7 +453,7 @@ final class LeasedBucket implements TokenBucket {
                             .thenCompose(done -> grid.settle(it.owed, it.ahead))
                     : grid.settle(it.owed, it.ahead);
         } catch (RuntimeException e) {
-            // A grid that is shutting down throws at once what it else would answer.
+            // While Hazelcast shuts down, it throws instead of failing the stage.
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -460,28 +479,28 @@ final class LeasedBucket implements TokenBucket {
         answeredNs = nowNs;
         roundTripNs = Math.min(LATE_NS, nowNs - it.sentNs);
         emptied = balance.granted() < it.ahead;
-        held += it.owed + balance.granted();
+        localBalance += it.owed + balance.granted();
         cluster.learn(balance.left(), it.levelBefore - it.owed - balance.granted(), timely ? it.sentNs : nowNs, nowNs);
         if (cutOff && (timely || share.missing(nowNs) == 0)) {
             cutOff = false;
             retryPlanned = false;
             generation++;
-            held = Math.max(held, Math.min(0, it.owed - share.missing(nowNs)));
-            share.end(source.demands().shareOf(key, false, source.sharers()), cluster.level(nowNs) + held, nowNs);
+            localBalance = Math.max(localBalance, Math.min(0, it.owed - share.missing(nowNs)));
+            share.end(source.demands().shareOf(key, false, source.sharers()), cluster.level(nowNs) + localBalance, nowNs);
             source.reconnected();
         } else if (cutOff) {
-            // The next answer would be late too, and a busy tenant would get a fresh share with each of them.
+            // The next response would be late too, and a busy tenant would get a fresh share with each of them.
             outage.begins();
         }
         if (!configured) {
             plan(nowNs);
-        } else if (held < 0) {
-            planFor(-held, nowNs);
+        } else if (localBalance < 0) {
+            planFor(-localBalance, nowNs);
         }
         watchLease();
     }
 
-    /** Tells the callers that have inquired, unless an answer is still to come. */
+    /** Completes the future of the callers that have inquired, unless a response is still expected. */
     private void wake() {
         CompletableFuture<Void> due;
         synchronized (this) {
@@ -509,7 +528,7 @@ final class LeasedBucket implements TokenBucket {
     private void cutOff(long nowNs) {
         if (!cutOff) {
             cutOff = true;
-            share.begin(source.demands().shareOf(key, true, source.sharers()), cluster.level(nowNs), held, nowNs);
+            share.begin(source.demands().shareOf(key, true, source.sharers()), cluster.level(nowNs), localBalance, nowNs);
             outage.begins();
             source.cutOff();
         }
@@ -542,14 +561,14 @@ final class LeasedBucket implements TokenBucket {
     }
 
     private void watchLease() {
-        if (!checkPlanned && held > 0) {
+        if (!checkPlanned && localBalance > 0) {
             checkPlanned = true;
             spentAtCheck = spent;
             source.run(this::checkLease, CHECK_LEASE_NS);
         }
     }
 
-    /** Returns a lease that is idle, and the part of a large one that the node does not use. */
+    /** Returns an idle lease to the cluster's bucket, or the part of a large lease that this node does not use. */
     private synchronized void checkLease() {
         checkPlanned = false;
         if (closed) {
@@ -559,7 +578,7 @@ final class LeasedBucket implements TokenBucket {
         // A caller that has inquired may not have run yet.
         if (!cutOff && nowNs - answeredNs >= CHECK_LEASE_NS / 2) {
             boolean idle = nowNs - usedNs >= IDLE_NS && nowNs - answeredNs >= IDLE_NS;
-            returnToGrid(held - (idle ? 0 : Math.max(leaseSize(), spent - spentAtCheck)));
+            returnToGrid(localBalance - (idle ? 0 : Math.max(leaseSize(), spent - spentAtCheck)));
         }
         if (!cutOff) {
             watchLease();
@@ -568,9 +587,9 @@ final class LeasedBucket implements TokenBucket {
 
     private void returnToGrid(long tokens) {
         if (tokens > 0) {
-            held -= tokens;
+            localBalance -= tokens;
             cluster.add(tokens, source.nowNs());
-            // If it fails the tokens are lost: at most a lease.
+            // If the call fails, the tokens are lost. They are at most one lease.
             source.giveBack(grid, tokens);
         }
     }

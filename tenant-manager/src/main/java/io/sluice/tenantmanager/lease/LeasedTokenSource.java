@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Buckets of the whole cluster, each with a block of tokens leased to this node, which it spends without asking
- * anybody.
+ * Provides token buckets that limit the sum over all nodes. Each is a {@link LeasedBucket}, which leases blocks of
+ * tokens from a Bucket4j bucket in Hazelcast and spends them locally. This class runs their background work, and tracks
+ * whether Hazelcast is available.
  *
  * <p>Safe for any thread.
  */
@@ -25,8 +26,9 @@ public final class LeasedTokenSource implements TokenSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedTokenSource.class);
 
     /**
-     * The first calls to the grid are slow, so a node makes them before clients need an answer. Further buckets wait
-     * for their first use: a starting node opens those of all tenants, which would overload the grid.
+     * The number of buckets that settle before their first use, because the first calls to Hazelcast are slow. The
+     * others wait for their first use, because a starting node opens the buckets of all tenants and would overload
+     * Hazelcast.
      */
     static final int WARM_UP_BUCKET_COUNT = 50;
 
@@ -42,7 +44,7 @@ public final class LeasedTokenSource implements TokenSource {
     private final Counter settled;
     private final Counter failed;
 
-    /** Runs what must not hold up who asks for tokens, one after the other. */
+    /** Runs tasks one at a time, away from the threads that take tokens. */
     interface Background {
         void run(Runnable task, long delayNs);
 
@@ -54,15 +56,15 @@ public final class LeasedTokenSource implements TokenSource {
         this.background = background;
         this.clockNs = clockNs;
         this.demands = new DemandBoard(clockNs.getAsLong());
-        this.settled = meters.counter("sluice_limits_settled_total", "Settlements of leased tokens with the grid");
+        this.settled = meters.counter("sluice_limits_settled_total", "Settlements of leased tokens with Hazelcast");
         this.failed = meters.counter("sluice_limits_grid_failures_total", "Settlements that failed or came too late");
         meters.gauge(
                 "sluice_limits_grid_available",
-                "1 while rate limits hold over the cluster; 0 while this node grants its share alone",
+                "1 while rate limits apply to the whole cluster; 0 while this node grants its share alone",
                 () -> isGridAvailable() ? 1 : 0);
     }
 
-    /** With one thread of its own; {@link #close} ends it. */
+    /** Creates a source with a background thread of its own, which {@link #close} stops. */
     public static LeasedTokenSource start(ClusterBuckets grid, Meters meters) {
         return new LeasedTokenSource(grid, new OneThread(), System::nanoTime, meters);
     }
@@ -96,8 +98,9 @@ public final class LeasedTokenSource implements TokenSource {
     }
 
     /**
-     * Both sides of a split have a grid; only one of them can have more than half of the nodes. Until the grid notices
-     * a split, who happens to hold a bucket still gets answers: those who get none count as gone.
+     * Returns whether this node's Hazelcast cluster has more than half of the nodes, which only one side of a split can
+     * have. Until Hazelcast detects a split, the node that stores a bucket still gets responses. So nodes that get none
+     * are not counted.
      */
     boolean inMajority() {
         return 2 * grid.gridNodes() > grid.allNodes();
@@ -110,8 +113,8 @@ public final class LeasedTokenSource implements TokenSource {
     }
 
     /**
-     * The grid does not answer one bucket more. Counted and told as one, or the others might be told last what was so
-     * first.
+     * Counts one more bucket that gets no response from Hazelcast. The count and the report share a lock, so that the
+     * reports cannot be reordered.
      */
     synchronized void unanswered() {
         if (unanswered++ == 0) {
@@ -119,7 +122,7 @@ public final class LeasedTokenSource implements TokenSource {
         }
     }
 
-    /** It does again. */
+    /** Counts one bucket that gets responses again. */
     synchronized void answeredAgain() {
         if (--unanswered == 0) {
             grid.answers(true);
@@ -133,13 +136,13 @@ public final class LeasedTokenSource implements TokenSource {
     void cutOff() {
         failed.add(1);
         if (cutOff.getAndIncrement() == 0) {
-            LOG.warn("the grid does not answer: this node grants its share of the rate limits alone");
+            LOG.warn("Hazelcast does not respond, so this node grants only its share of each rate limit");
         }
     }
 
     void reconnected() {
         if (cutOff.decrementAndGet() == 0) {
-            LOG.info("the grid answers again: rate limits hold over the whole cluster");
+            LOG.info("Hazelcast responds again, so rate limits apply to the whole cluster");
         }
     }
 
@@ -171,7 +174,7 @@ public final class LeasedTokenSource implements TokenSource {
             try {
                 var unused = executor.schedule(() -> guarded(task), delayNs, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
-                LOG.debug("not settled any more: the node stops");
+                LOG.debug("leased tokens are not settled, because the node is stopping");
             }
         }
 

@@ -3,8 +3,9 @@ package io.sluice.tenantmanager.lease;
 import io.sluice.tenantmanager.api.Limits;
 
 /**
- * The most that one node grants of a limit, whatever the cluster's bucket holds. It has the whole rate and burst while
- * the grid answers all nodes that use the limit, and else a part of both. Not safe for threads: its bucket guards it.
+ * A local token bucket that caps what one node grants of a limit, whatever the cluster's bucket contains. It has the
+ * whole rate and burst while Hazelcast responds to all nodes that use the limit, and otherwise a fraction of both. Not
+ * thread-safe: the {@link LeasedBucket} guards it.
  */
 final class NodeShare {
     private final TokenLevel level;
@@ -24,7 +25,10 @@ final class NodeShare {
         return part == 1;
     }
 
-    /** It holds since the last use. Otherwise an idle bucket would be as empty as its smallest share had left it. */
+    /**
+     * Changes the fraction, with effect from the last use. Otherwise an idle bucket would stay as empty as its smallest
+     * share had left it.
+     */
     void resize(double newPart) {
         if (newPart != part) {
             part = newPart;
@@ -33,33 +37,33 @@ final class NodeShare {
     }
 
     /**
-     * The node is cut off, and keeps its part of the tokens that were left. The level never rises here: a grid that
-     * answers late, again and again, must not bring a fresh share each time.
+     * Begins an outage: the node keeps its fraction of the tokens that the cluster had left. The level never rises
+     * here, so that repeated late responses do not bring a fresh share each time.
      *
-     * @param held by this node; below 0, a debt
+     * @param localBalance the node's leased tokens; below 0, its debt
      */
-    void begin(double newPart, double clusterTokens, long held, long nowNs) {
+    void begin(double newPart, double clusterTokens, long localBalance, long nowNs) {
         double before = level.level(nowNs);
         resize(newPart);
         double left = Math.max(0, Math.min(clusterTokens, (double) rate.burst()));
-        level.set(Math.min(before, part * left + held), nowNs);
+        level.set(Math.min(before, part * left + localBalance), nowNs);
     }
 
-    /** The grid answers again, so the tokens that the outage has withheld are this node's to lease. */
+    /** Ends an outage. The level rises to the node's fraction of the cluster's tokens, which it can now lease again. */
     void end(double newPart, double clusterTokens, long nowNs) {
         double before = level.level(nowNs);
         resize(newPart);
         level.set(Math.max(before, part * Math.min(clusterTokens, (double) rate.burst())), nowNs);
     }
 
-    /** Keeps what is left, up to the new burst, and what is owed, up to a second of the new rate. */
+    /** Changes the limit. Remaining tokens are capped at the new burst, and a debt at one second of the new rate. */
     void configure(Limits.Rate changed, long nowNs) {
         rate = changed;
         level.grow(part * rate.perSecond(), burst(), nowNs);
         level.set(Math.max(level.level(nowNs), -part * rate.perSecond()), nowNs);
     }
 
-    /** @param tokens below 0 for those that are granted */
+    /** @param tokens negative for tokens that are granted */
     void add(long tokens, long nowNs) {
         level.add((double) tokens, nowNs);
     }
@@ -69,15 +73,16 @@ final class NodeShare {
     }
 
     /**
-     * ns until it has that many tokens, or as many as it can hold. A share that is less than an even one grows when it
-     * is used up, so the wait is that of an even share. A caller that comes back too early only has to wait again.
+     * Returns the nanoseconds until the share has that many tokens, or is full. A share that is smaller than an even
+     * one grows when it is used up, so the wait is that of an even share. A caller that returns too early only waits
+     * again.
      */
     long waitNs(long tokens, int sharers, long nowNs) {
         long waitNs = level.waitNs(Math.min((double) Math.max(0, tokens), burst()), nowNs);
         return (long) Math.ceil(waitNs * Math.min(1, part * sharers));
     }
 
-    /** What it lacks to be full. */
+    /** Returns the tokens that the share lacks to be full. */
     long missing(long nowNs) {
         return (long) Math.ceil(level.missing(nowNs));
     }

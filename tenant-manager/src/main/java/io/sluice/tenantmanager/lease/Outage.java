@@ -3,8 +3,9 @@ package io.sluice.tenantmanager.lease;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether the grid answers one bucket, and when to try again if not. The other nodes are told of it, since a grid that
- * answers only a few nodes must not be trusted by these. Not safe for threads: its bucket guards it.
+ * Tracks whether Hazelcast responds to one {@link LeasedBucket}, and computes the back-off between retries. An outage
+ * that lasts until a retry is reported to the other nodes, because they must not trust a Hazelcast that responds to
+ * only a few nodes. Not thread-safe: the bucket guards it.
  */
 final class Outage {
     static final long FIRST_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -19,7 +20,7 @@ final class Outage {
         this.source = source;
     }
 
-    /** The last call failed or is late. */
+    /** Records that the last call failed or is late. */
     void unanswered() {
         unanswered = true;
     }
@@ -33,7 +34,7 @@ final class Outage {
         }
     }
 
-    /** The bucket was cut off just now, or stays so after a late answer. */
+    /** Resets the back-off, when the bucket has just been cut off or stays so after a late response. */
     void begins() {
         retryNs = FIRST_RETRY_NS;
     }
@@ -42,7 +43,7 @@ final class Outage {
         return retryNs;
     }
 
-    /** The next try is due; the one after it comes later. */
+    /** Doubles the back-off when a retry is due, and reports the outage if the last call got no response. */
     void retries() {
         if (unanswered && !reported) {
             reported = true;

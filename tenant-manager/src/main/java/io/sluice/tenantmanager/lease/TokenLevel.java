@@ -1,6 +1,9 @@
 package io.sluice.tenantmanager.lease;
 
-/** Tokens that grow with time up to a most; below 0 is a debt. Not safe for threads: its bucket guards it. */
+/**
+ * A fractional number of tokens that is refilled at a fixed rate, up to a maximum. Below 0 it is a debt. Not
+ * thread-safe: the {@link LeasedBucket} guards it.
+ */
 final class TokenLevel {
     /** Sums of refills may fall short of a whole token by so much. */
     static final double ROUNDING = 1e-6;
@@ -19,17 +22,17 @@ final class TokenLevel {
         this.atNs = nowNs;
     }
 
-    /** Changes how it grows from now on; what it holds is kept, up to the new most. */
-    void grow(double newPerSecond, double newMost, long nowNs) {
+    /** Changes the rate and the maximum from now on. The tokens stay, up to the new maximum. */
+    void grow(double newPerSecond, double newMax, long nowNs) {
         level(nowNs);
-        resize(newPerSecond, newMost);
+        resize(newPerSecond, newMax);
     }
 
-    /** The same from the last time that it was looked at. */
-    void resize(double newPerSecond, double newMost) {
+    /** Like {@link #grow}, but the new values also apply to the time since the last refill. */
+    void resize(double newPerSecond, double newMax) {
         perSecond = newPerSecond;
-        max = newMost;
-        tokens = Math.min(tokens, newMost);
+        max = newMax;
+        tokens = Math.min(tokens, newMax);
     }
 
     double level(long nowNs) {
@@ -49,13 +52,13 @@ final class TokenLevel {
         tokens = Math.min(max, level(nowNs) + more);
     }
 
-    /** ns until it holds that many; 0 if it does. */
+    /** Returns the nanoseconds until the level reaches that many tokens; 0 if it has. */
     long waitNs(double wanted, long nowNs) {
         double missing = wanted - level(nowNs);
         return missing <= ROUNDING ? 0 : (long) Math.ceil(missing * NS_PER_S / perSecond);
     }
 
-    /** What is missing to the most it can hold. */
+    /** Returns the difference between the maximum and the level. */
     double missing(long nowNs) {
         return max - level(nowNs);
     }

@@ -1,4 +1,7 @@
-/** Rates that hold over all nodes together: tokens leased from the cluster's buckets and spent locally. */
+/**
+ * Rate limits that apply to the sum over all nodes. Each node leases tokens from Bucket4j's buckets in Hazelcast, which
+ * it reaches through {@link io.sluice.tenantmanager.spi.ClusterBuckets}, and spends them locally.
+ */
 @NullMarked
 package io.sluice.tenantmanager.lease;
 

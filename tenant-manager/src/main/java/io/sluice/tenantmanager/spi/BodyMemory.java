@@ -2,14 +2,17 @@ package io.sluice.tenantmanager.spi;
 
 import org.jspecify.annotations.Nullable;
 
-/** Memory for bodies of HTTP requests or answers, out of what the node holds for clients. Safe for any thread. */
+/**
+ * Reserves memory for the bodies of HTTP requests or responses, from the node's memory for clients. Safe for any
+ * thread.
+ */
 @FunctionalInterface
 public interface BodyMemory {
     /**
-     * Takes memory for one body.
+     * Reserves memory for one body.
      *
-     * @param weight of the tenant
-     * @return gives it back; null if the tenant has to wait for memory
+     * @param weight the tenant's weight
+     * @return the action that releases the memory, or null if the tenant has to wait for memory
      */
     @Nullable
     Runnable take(long tenantId, int weight, long bytes);

@@ -4,35 +4,44 @@ import io.sluice.tenantmanager.api.Limits;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Token buckets that all nodes of the cluster share, kept in the grid.
+ * The token buckets that all nodes of the cluster share. The module {@code app} implements them with Bucket4j on
+ * Hazelcast, in its package {@code grid}.
  *
- * <p>Obligations: no method blocks; safe for any thread; a call is one hop, and its stage may complete late, never, or
- * with a failure: the caller copes.
+ * <p>An implementation must not block, and must be safe for any thread. Each call of a bucket is one network round
+ * trip. Its stage may complete late, fail, or never complete, and the caller must handle all three.
  */
 public interface ClusterBuckets {
-    /** The bucket of that key; made full with that rate by the first call where the grid has none. */
+    /**
+     * Returns the bucket with this key. If Hazelcast has none, the first call of the bucket creates it full, with this
+     * rate.
+     */
     ClusterBucket open(String key, Limits.Rate rate);
 
-    /** Nodes in the same grid as this one, which is included, but for those that say that it does not answer them. */
+    /**
+     * Returns the number of nodes in this node's Hazelcast cluster, including this one. Nodes that report that
+     * Hazelcast does not respond to them are not counted.
+     */
     int gridNodes();
 
-    /** Nodes that live, whichever way that is known, this one included: at least 1. */
+    /** Returns the number of nodes that are known to be alive by any means, including this one. */
     int liveNodes();
 
     /**
-     * Nodes that belong to the cluster, reachable or not: at least 1. A grid of no more than half of them is not the
-     * cluster's.
+     * Returns the number of the cluster's members, reachable or not; at least 1. A Hazelcast cluster with at most half
+     * of them is the minority of a network split, and must not be trusted.
      */
     int allNodes();
 
-    /** Lets the other nodes know whether the grid answers this one; they take it that it does until told otherwise. */
+    /**
+     * Reports to the other nodes whether Hazelcast responds to this node. Without a report, they assume that it does.
+     */
     void answers(boolean whether);
 
     /** One bucket. */
     interface ClusterBucket {
         /**
-         * Takes {@code debt} whatever is left, going into debt if need be, then up to {@code ahead} of what is there.
-         * Neither is negative.
+         * Takes {@code debt} tokens unconditionally, even if the bucket becomes negative. Then takes up to
+         * {@code ahead} of the remaining tokens as a lease. Neither argument is negative.
          */
         CompletionStage<Balance> settle(long debt, long ahead);
 
@@ -40,12 +49,17 @@ public interface ClusterBuckets {
         CompletionStage<Void> giveBack(long tokens);
 
         /**
-         * Changes rate and burst; what is left is kept, up to the new burst, and what is owed, up to a second of the
+         * Changes the rate and the burst. Remaining tokens are capped at the new burst, and a debt at one second of the
          * new rate.
          */
         CompletionStage<Void> configure(Limits.Rate rate);
     }
 
-    /** @param granted tokens taken ahead @param left tokens left after it; negative while there is a debt */
+    /**
+     * The result of {@link ClusterBucket#settle}.
+     *
+     * @param granted the tokens that were leased
+     * @param left the tokens that remain in the bucket; negative while there is a debt
+     */
     record Balance(long granted, long left) {}
 }

@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What `GET /v1/cluster` and the endpoints of CONNECTED and onboarding answers show; `app` implements it. */
+/**
+ * Reports the live status of the cluster's nodes and shards, and the cluster's time. {@code GET /v1/cluster} shows it,
+ * and clients get the nodes' addresses from it. The module {@code app} implements it.
+ */
 public interface ClusterView {
     List<Node> nodes();
 
-    /** Id of the node that looks; empty where there is no other. */
+    /** Returns the id of this node, or an empty string for a single node. */
     default String self() {
         return "";
     }
@@ -22,27 +25,27 @@ public interface ClusterView {
 
     List<Shard> shards();
 
-    /** Null where the node does not answer, or is still starting. */
+    /** Returns a node's load, or null if the node does not respond or is still starting. */
     default @Nullable Load load(String node) {
         return null;
     }
 
-    /** The zone that a node named last: empty for none, null if the node was never heard. */
+    /** Returns the zone in a node's last report: empty if it has no zone, and null if it has never reported. */
     default @Nullable String zone(String node) {
         return null;
     }
 
-    /** The version of the release that a node ran when it was last heard; null if it never was. */
+    /** Returns the release in a node's last report, or null if it has never reported. */
     default @Nullable String version(String node) {
         return null;
     }
 
-    /** The certificate that a node used when it was last heard; null without TLS, and for earlier releases. */
+    /** Returns the certificate in a node's last report; null without TLS, and for nodes of earlier releases. */
     default @Nullable Certificate certificate(String node) {
         return null;
     }
 
-    /** What a node said of its admin tokens when it was last heard. */
+    /** Returns the status of the admin tokens in a node's last report. */
     default AdminTokenStatus adminTokens(String node) {
         return AdminTokenStatus.UNKNOWN;
     }
@@ -53,8 +56,8 @@ public interface ClusterView {
     }
 
     /**
-     * The cluster's time in ms since 1970. It never goes back, and steps forward only while it is provisional. Whatever
-     * is decided by time goes by it.
+     * Returns the cluster's time in ms since 1970. It never goes back, and jumps forward only while it is provisional.
+     * Every decision that depends on time uses it.
      */
     default long nowMs() {
         return System.currentTimeMillis();
@@ -71,12 +74,14 @@ public interface ClusterView {
     }
 
     /**
-     * A member; its addresses are empty while it takes no clients.
+     * A member of the cluster. Its addresses are empty while it accepts no clients.
      *
-     * @param tcp {@code host:port} @param http {@code http(s)://host:port} @param ws {@code ws(s)://host:port/ws}
-     * @param freeDiskBytes where its data is; -1 while it is not known
-     * @param diskShort whether that is less than its reserve
-     * @param ailments why it judges itself unhealthy, the worst first
+     * @param tcp {@code host:port}
+     * @param http {@code http(s)://host:port}
+     * @param ws {@code ws(s)://host:port/ws}
+     * @param freeDiskBytes the free space for its data directory; -1 while that is unknown
+     * @param diskShort whether the free space is below the node's reserve
+     * @param ailments the health problems that the node reports, the worst first
      */
     record Node(
             String id,
@@ -87,7 +92,7 @@ public interface ClusterView {
             long freeDiskBytes,
             boolean diskShort,
             List<String> ailments) {
-        /** The ailment of a node that is starting or stopping. */
+        /** The health problem of a node that is starting or stopping. */
         public static final String NOT_SERVING = "it is starting or stopping, and serves no clients";
 
         public Node(
@@ -97,30 +102,31 @@ public interface ClusterView {
     }
 
     /**
-     * How hard a node works.
+     * The load of a node.
      *
-     * @param heapBytes in use, garbage included
-     * @param appendP99Ms of a write and force in its slowest log; -1 where it wrote nothing lately
-     * @param busy by the name of a data shard, the share of the time without room for another entry in flight
+     * @param heapBytes the heap in use, including garbage
+     * @param appendP99Ms the 99th percentile of a write with its fsync in the node's slowest log; -1 without recent
+     *     writes
+     * @param busy by the name of a data shard, the share of the time in which it had its maximum of entries in flight
      */
     record Load(long heapBytes, long maxHeapBytes, double appendP99Ms, Map<String, Double> busy) {}
 
     /**
-     * What a node shows to other nodes, and requires of them.
+     * The TLS certificate that a node presents to other nodes, and its rules for theirs.
      *
      * @param fingerprint of its public key
      * @param notAfterMs when its certificate expires, in ms since 1970
      * @param caCount how many CAs it trusts
      * @param revokedCount how many revoked certificates it refuses
-     * @param gridTls whether its grid port requires a node's certificate
+     * @param gridTls whether its Hazelcast port requires a node's certificate
      */
     record Certificate(String fingerprint, long notAfterMs, int caCount, int revokedCount, boolean gridTls) {}
 
     record Shard(String name, String leader, List<Replica> replicas, long diskBytes) {}
 
     /**
-     * @param role {@code voter} or {@code learner}, as the leader knows; empty while nobody leads, and for one that is
-     *     no member
+     * @param role {@code voter} or {@code learner}, as the leader reports it; empty without a leader, and for a node
+     *     that is not a member of the log
      */
     record Replica(String node, String role, long appliedIndex, long lagEntries) {}
 }

@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tenant manager asks of the data shards; `app` implements it on the shard router. Futures fail with a cause
- * that says UNAVAILABLE when a shard has no leader.
+ * The commands and queries that the tenant manager sends to the data shards. The module {@code app} implements it with
+ * the shard router. When a shard has no leader, futures fail with a cause that says UNAVAILABLE.
  */
 public interface DataShards {
     /** Number of data shards; groups are placed on {@code 0..count-1}. */
@@ -47,10 +47,10 @@ public interface DataShards {
         return null;
     }
 
-    /** What a tenant has in all shards together, and how many subscriptions it may have. */
+    /** A tenant's counts summed over all shards, and its limit of subscriptions. */
     record Census(TenantCounts counts, int mostSubscriptions) {}
 
-    /** Empty where bounds are per shard. Never blocks. */
+    /** Returns the tenant's counts, or nothing if the limits apply to each shard alone. Never blocks. */
     default Optional<Census> census(long tenantId) {
         return Optional.empty();
     }
@@ -63,45 +63,50 @@ public interface DataShards {
 
     Future<Void> deleteGroup(int shard, long tenantId, long groupId, long controlIndex);
 
-    /** @param anew whether it drops what pull receives have, too, and forgets which messages were there */
+    /**
+     * @param anew whether the purge also drops the messages of pull receives, and forgets which messages the queue has
+     *     seen
+     */
     Future<Void> purgeQueue(int shard, long tenantId, long groupId, long controlIndex, long queueId, boolean anew);
 
-    /** Begins to send the messages of a queue back, or stops that; completes with how many are to go. */
+    /** Starts or stops the redrive of a queue. Completes with the number of messages to move. */
     Future<Long> redrive(int shard, long tenantId, long groupId, RedriveCommand redrive);
 
-    /** Sends single messages back, or drops them; completes with how many went. */
+    /** Redrives or drops single messages. Completes with the number of messages that it affected. */
     Future<Long> pick(int shard, long tenantId, long groupId, PickMessagesCommand pick);
 
     /** Decides a scheduled or prepared message of a home group. Only from format version 6 on. */
     Future<DeferralOutcome> decide(int shard, long tenantId, long groupId, DecideCommand decide);
 
-    /** Has a group's shard move it to another one, or goes on with that, and answers within seconds how far it is. */
+    /** Starts or continues the move of a group to another shard. Completes within seconds with the move's progress. */
     Future<MoveProgress> moveGroup(int shard, MoveOrder order);
 
-    /** The group is in another shard: what it left is released. */
+    /** Releases the data that a group has left in its old shard after a move. */
     Future<Void> leaveGroup(int shard, long tenantId, long groupId, long moveId);
 
-    /** The move was called off: what arrived is released. */
+    /** Releases the data that has arrived in the target shard of a cancelled move. */
     Future<Void> forgetImport(int shard, long tenantId, long groupId, long moveId);
 
-    /** Asks a shard's leader. Nothing is logged. */
+    /** Sends a query to a shard's leader. The query does not pass through the log. */
     <Q extends Record, A extends Record> Future<A> ask(int shard, ShardQuestion<Q, A> question, Q query);
 
-    /** Figures of some queues of a shard, by queue id; those that it does not know are missing. */
+    /**
+     * Returns the statistics of some queues of a shard, by queue id. Queues that the shard does not have are omitted.
+     */
     default Future<Map<Long, Report>> stats(int shard, List<QueueId> queues) {
         return ask(shard, ShardQuestion.STATS, new QueueReports.Query(queues)).map(QueueReports::byQueue);
     }
 
-    /** Figures of one queue; fails where its shard does not know it. */
+    /** Returns the statistics of one queue. Fails if the shard does not have the queue. */
     default Future<Report> stats(int shard, long groupId, long queueId) {
         return stats(shard, List.of(new QueueId(groupId, queueId)))
                 .map(found -> Objects.requireNonNull(found.get(queueId), "the shard does not know the queue"));
     }
 
     /**
-     * Named subscriptions of a topic, by name.
+     * Returns one page of a topic's named subscriptions, sorted by name.
      *
-     * @param after name of the last one that was seen, empty to begin
+     * @param after the last name of the previous page; empty for the first page
      */
     default Future<List<SubscriptionStats>> subscriptions(
             int shard, long groupId, long queueId, String after, int max) {
@@ -117,7 +122,8 @@ public interface DataShards {
     }
 
     /**
-     * Drops what waits for a subscription, or all of it with the subscription. Completes with false if it is unknown.
+     * Drops a subscription's waiting messages or, with {@code delete}, the whole subscription. Completes with false if
+     * it is unknown.
      */
     Future<Boolean> dropSubscription(
             int shard, long tenantId, long groupId, long queueId, String subscription, boolean delete);
@@ -133,7 +139,7 @@ public interface DataShards {
      */
     Future<Optional<ShardEvent.Failed>> seek(int shard, long tenantId, long groupId, SeekCommand seek);
 
-    /** Completes with the answer that the command describes. */
+    /** Truncates a stream. Completes with the result that {@link TruncateCommand} describes. */
     Future<Long> truncate(int shard, long tenantId, long groupId, TruncateCommand truncate);
 
     /** Sends a command once. Completes with the refusal of the machine, if there is one. */
@@ -150,6 +156,10 @@ public interface DataShards {
                                 RoutingPage.Item::id, item -> ((RoutingChange.PutPolicy) item.decoded()).policy())));
     }
 
-    /** Returns the image for this cluster. Blocks. @throws RuntimeException if it is not valid */
+    /**
+     * Converts a group's image from an archive into an image for this cluster. Blocks.
+     *
+     * @throws RuntimeException if the image is not valid
+     */
     ForeignImage.Localized localize(ForeignImage image);
 }

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps this node's record of the keys in use from one start to the next. Its methods block. */
+/** Stores this node's record of recently used API keys across restarts. Its methods block. */
 public interface KeyUseStore {
-    /** What the previous run saved last; no lines at the first start. Empty if that run has left no record. */
+    /**
+     * Returns the lines that the previous run saved last: none at the first start, and nothing if that run left no
+     * record.
+     */
     Optional<List<String>> load() throws IOException;
 
     void save(List<String> lines) throws IOException;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a link is, as the node that runs it knows. Immutable.
+ * The progress of a link, as reported by the node that runs it. Immutable.
  *
  * @param reader the name of the link's tenant
  * @param name the source, as {@code OWNER:GROUP/QUEUE}

@@ -5,39 +5,41 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The clients that are logged in on this node, for people who look for one. Safe for any thread. */
+/** Lists and closes the client connections of this node, for the admin API. Safe for any thread. */
 public interface NodeClients {
-    /** What holds back a client whose consumers have their whole prefetch: it does not ack. */
+    /** The hold of a client whose consumers have used up their prefetch, because it does not ack. */
     String ACKS = "acks";
 
-    /** What holds back a client that does not read what it is sent. */
+    /** The hold of a client that does not read what the node sends. */
     String READING = "reading";
 
-    /** What holds back a client from which the node does not read, since its memory for clients is short. */
+    /** The hold of a client from which the node does not read, because the node's memory for clients is short. */
     String MEMORY = "memory";
 
-    /** Those that match, the newest first. */
+    /** Returns the clients that match, the newest first. */
     Future<List<Client>> find(Search search);
 
-    /** Tells the tenant's id and the name of the key of each connection. Not for event loops. */
+    /**
+     * Passes the tenant id and the API key's name of each connection to the visitor. Do not call it on an event loop.
+     */
     void forEachLogin(BiConsumer<Long, String> visitor);
 
     /**
-     * Closes a connection and tells its client why. What its consumers have returns to the queues at once.
+     * Closes a connection, and sends the reason to its client. Its consumers' unacked messages are requeued at once.
      *
-     * @param tenantId whose it must be
-     * @return whether it was here
+     * @param tenantId the tenant to which the connection must belong
+     * @return whether this node had the connection
      */
     boolean close(String id, long tenantId, String reason);
 
     /**
-     * Which clients to find.
+     * A search for clients.
      *
-     * @param tenantId 0 for those of all tenants
-     * @param text in one of the names or in the address, in lower case; empty for all
-     * @param before id of the last one that was seen; empty to begin
-     * @param most how many
-     * @param oldSecret whether only those that use the old secret of their key
+     * @param tenantId 0 for the clients of all tenants
+     * @param text a lower-case text that one of the client's names or its address must contain; empty for all
+     * @param before the last id of the previous page; empty for the first page
+     * @param most the maximum number of results
+     * @param oldSecret whether to find only clients that use the old secret of their API key
      */
     record Search(long tenantId, String text, String before, int most, boolean oldSecret) {
         public Search(long tenantId, String text, String before, int max) {
@@ -64,12 +66,12 @@ public interface NodeClients {
             Activity activity) {}
 
     /**
-     * What a client does now.
+     * The current activity of a client.
      *
      * @param published messages a second
      * @param delivered messages a second
-     * @param consuming the first of its consumers
-     * @param heldBy names of its tenant's rates, {@link #ACKS}, {@link #READING} or {@link #MEMORY}
+     * @param consuming the first few of its consumers
+     * @param heldBy its holds: the names of its tenant's rates, {@link #ACKS}, {@link #READING} or {@link #MEMORY}
      */
     record Activity(
             double published,
@@ -81,7 +83,7 @@ public interface NodeClients {
 
     /** @param queue as {@code group/queue} @param unacked messages that it was sent and did not settle */
     record Consumer(String queue, int prefetch, long unacked) {
-        /** Whether it gets nothing more before it acks. */
+        /** Returns whether the consumer has used up its prefetch, and so gets no more messages until it acks. */
         public boolean isFull() {
             return unacked > 0 && unacked >= prefetch;
         }

@@ -2,23 +2,25 @@ package io.sluice.tenantmanager.spi;
 
 import java.util.List;
 
-/** The recent events of messages that this node saw. Safe for any thread. */
+/** Searches the recent trace events of messages that this node has recorded. Safe for any thread. */
 public interface NodeTraces {
     int MAX_FOUND = 500;
 
     /**
-     * The newest {@link #MAX_FOUND} events in a group. An empty id or key matches any.
+     * Returns the newest {@link #MAX_FOUND} matching events in a group. An empty id or message key matches any.
      *
-     * @param id of a message or of its trace
+     * @param id the id of a message or of its trace
      */
     Found find(long tenantId, String group, String id, String key);
 
-    /** @param complete false if this node has skipped or forgotten events of the tenant, or has more that match */
+    /** @param complete false if this node has skipped or evicted events of the tenant, or if more events match */
     record Found(List<Sighting> events, boolean complete) {}
 
     /**
-     * @param fingerprint equal in all events of a message, on all nodes
-     * @param id empty if unknown; so are the next two
+     * One trace event of a message.
+     *
+     * @param fingerprint the same in all events of one message, on all nodes
+     * @param id empty if unknown, as are {@code key} and {@code traceId}
      */
     record Sighting(long timeUs, int fingerprint, String id, String key, String traceId, TraceStep step) {}
 }

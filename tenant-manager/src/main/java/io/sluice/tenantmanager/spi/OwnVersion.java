@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /** The {@link FormatVersion} that this node lets its cluster use. Safe for any thread. */
 public interface OwnVersion {
-    /** Of a node that holds nothing back. */
+    /** The version of a node without a version hold. */
     OwnVersion NEWEST = new OwnVersion() {
         @Override
         public int allowed() {

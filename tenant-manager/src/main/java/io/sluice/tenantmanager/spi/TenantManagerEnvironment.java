@@ -7,10 +7,10 @@ import io.sluice.tenantmanager.api.ClusterKeys;
 import io.vertx.core.Vertx;
 
 /**
- * What the tenant manager works with; the caller keeps and closes it.
+ * The dependencies that the node gives to the tenant manager. The caller owns and closes them.
  *
- * @param tokens where rate limits take their tokens from
- * @param keys the same on all nodes
+ * @param tokens the source of the token buckets for rate limits
+ * @param keys the cluster's secret, which is the same on all nodes
  */
 public record TenantManagerEnvironment(
         LogNode logs,

@@ -5,9 +5,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the token buckets of tenants come from: of this node alone, or leased from buckets of the whole cluster.
+ * Provides the token buckets for tenants' rate limits. The buckets are either local to this node, or lease their tokens
+ * from buckets that the whole cluster shares.
  *
- * <p>Obligations: every method answers from local memory and never blocks; safe for any thread.
+ * <p>An implementation must use local memory only, must not block, and must be safe for any thread.
  */
 public interface TokenSource extends AutoCloseable {
     /** Opens the bucket of one rate limit of one tenant, full. */
@@ -16,7 +17,7 @@ public interface TokenSource extends AutoCloseable {
     /** The clock that waits are measured by, in ns from an arbitrary origin. */
     long nowNs();
 
-    /** Among how many nodes each limit is shared out now. */
+    /** Returns the number of nodes among which each limit is divided now. */
     default int sharers() {
         return 1;
     }
@@ -24,12 +25,12 @@ public interface TokenSource extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** Tokens of one rate limit. */
+    /** The token bucket of one rate limit. It is <em>in debt</em> while more tokens were taken than it had. */
     interface TokenBucket {
         /**
-         * Takes the tokens whatever is left, going into debt if need be.
+         * Takes the tokens unconditionally, even if that causes a debt.
          *
-         * @return ns until the debt is paid, 0 if there is none
+         * @return the nanoseconds until the debt is repaid; 0 if there is none
          */
         long take(long tokens);
 
@@ -37,33 +38,33 @@ public interface TokenSource extends AutoCloseable {
         void giveBack(long tokens);
 
         /**
-         * Tells without taking anything how long it would be, in ns, until that many could be taken without debt; 0 for
-         * now. More than the burst never fit: then it tells when the bucket will be full.
+         * Returns the nanoseconds until that many tokens can be taken without a debt; 0 if they can be taken now. For
+         * more than the burst, it returns the time until the bucket is full. Takes no tokens.
          */
         long waitNs(long tokens);
 
         /**
-         * As {@link #waitNs}, for a caller that refuses instead of waiting: it is 0 if the tokens should be there, even
-         * if this node has not leased them yet.
+         * Like {@link #waitNs}, for a caller that refuses instead of waiting. It returns 0 if the cluster's bucket
+         * should have the tokens, even if this node has not leased them yet.
          */
         default long shortfallNs(long tokens) {
             return waitNs(tokens);
         }
 
         /**
-         * Asks the cluster's bucket for tokens, so that {@link #shortfallNs} counts what other nodes have taken.
+         * Requests tokens from the cluster's bucket, so that {@link #shortfallNs} counts what other nodes have taken.
          *
-         * @param moreTokens what the caller's next requests will need
-         * @return null if nothing has to be asked. Else it completes, on any thread, when the grid has answered or is
-         *     late; then call this again
+         * @param moreTokens the tokens that the caller's next requests will need
+         * @return null if no request is needed. Otherwise a stage that completes, on any thread, when Hazelcast has
+         *     responded or is late; the caller then calls this method again
          */
         default @Nullable CompletionStage<Void> inquire(long tokens, long moreTokens) {
             return null;
         }
 
         /**
-         * Changes rate and burst at once; what is left is kept, up to the new burst, and what is owed, up to a second
-         * of the new rate.
+         * Changes the rate and the burst at once. Remaining tokens are capped at the new burst, and a debt at one
+         * second of the new rate.
          */
         void configure(Limits.Rate rate);
 
@@ -75,12 +76,15 @@ public interface TokenSource extends AutoCloseable {
             return available();
         }
 
-        /** Whether a wait of the last two seconds was due to a slow or absent grid, and not to the limit itself. */
+        /**
+         * Returns whether a wait in the last two seconds was caused by a slow or unavailable Hazelcast, and not by the
+         * limit.
+         */
         default boolean waitedForGrid() {
             return false;
         }
 
-        /** It is not used any more. */
+        /** Releases the bucket when its limit or its tenant no longer exists. */
         void close();
     }
 }

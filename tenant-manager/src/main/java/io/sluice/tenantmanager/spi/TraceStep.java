@@ -3,12 +3,12 @@ package io.sluice.tenantmanager.spi;
 import java.util.Locale;
 
 /**
- * What happened to a message, and where.
+ * The content of a trace event: what happened to a message, in which queue, and by which client.
  *
  * @param queue as {@code group/queue}; {@code group/*} for a publish to an exchange
  * @param deliveryCount 0 where it does not apply or is not known
- * @param protocol of the client; empty if the node did it
- * @param by name of the client's key
+ * @param protocol the client's protocol; empty if the node caused the event
+ * @param by the name of the client's API key
  */
 public record TraceStep(Kind kind, String queue, int deliveryCount, String protocol, String by, String detail) {
     /** The events of a message. */

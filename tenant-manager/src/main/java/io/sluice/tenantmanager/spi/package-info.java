@@ -1,4 +1,4 @@
-/** What the tenant manager asks of the node it runs in. */
+/** The interfaces that the surrounding node implements for the tenant manager. */
 @NullMarked
 package io.sluice.tenantmanager.spi;
 

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the groups of an archive, and turns each into the commands of a move. <em>Confined to:</em> one thread. */
+/**
+ * Reads and validates the groups of an archive, and converts each into the shard commands with which a moved group
+ * arrives. <em>Confined to:</em> one thread.
+ */
 final class ArchivedGroups {
     /** Fits into the smallest log entry. */
     private static final int STATE_PIECE_BYTES = 96 << 10;
@@ -40,7 +43,7 @@ final class ArchivedGroups {
 
     private long orphanedResults;
 
-    /** Takes the commands in order. */
+    /** Receives the commands in order. */
     interface Destination {
         void send(GroupRecord group, ShardCommand command) throws IOException;
     }
@@ -58,7 +61,7 @@ final class ArchivedGroups {
         this.room = room;
     }
 
-    /** Of the groups that were read. */
+    /** Returns the report on expiry for the groups that have been read. */
     ExpiryReport expiry() {
         return new ExpiryReport(List.copyOf(expiry), true);
     }
@@ -77,7 +80,7 @@ final class ArchivedGroups {
             GroupState state;
             try (PageSpool pages = new PageSpool()) {
                 Item item = sendMessages(copy, group, pages, destination);
-                // No variable keeps an image while the shard decodes its own copy.
+                // No variable refers to the image, so that it can be collected while the shard decodes its own copy.
                 state = sendState(
                         copy,
                         group,
@@ -100,7 +103,7 @@ final class ArchivedGroups {
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");
         }
-        // The tenant's definitions may need that room in the account.
+        // The tenant's definitions may need this reservation's capacity in the heap account.
         room.close();
     }
 
@@ -146,7 +149,8 @@ final class ArchivedGroups {
                 .toList();
         long count = MessageRange.messages(ranges);
         ByteBuffer bytes = bodies.bytes();
-        // Only the lengths: the source has stored these messages, perhaps under the limits of another protocol.
+        // Only the lengths are checked, because the source may have stored these messages under the limits of another
+        // protocol.
         long found = 0;
         int at = 0;
         for (; bytes.limit() - at >= MessageFormat.FIXED_BYTES; found++) {
@@ -157,7 +161,7 @@ final class ArchivedGroups {
             at += size;
         }
         if (count < 1 || found != count || at != bytes.limit()) {
-            throw archive.damaged("it does not hold the " + count + " messages that it announces");
+            throw archive.damaged("it does not contain the " + count + " messages that it announces");
         }
 
         return ranges;

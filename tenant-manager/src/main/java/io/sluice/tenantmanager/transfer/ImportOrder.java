@@ -3,8 +3,10 @@ package io.sluice.tenantmanager.transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an archive is to be imported.
+ * The options of a tenant's import.
  *
- * @param name null for that in the archive
+ * @param name the name of the new tenant; null for the name in the archive
+ * @param dryRun whether the archive is only checked
+ * @param holdExpiry whether the imported queues get an expiry hold
  */
 public record ImportOrder(@Nullable String name, boolean dryRun, boolean holdExpiry) {}

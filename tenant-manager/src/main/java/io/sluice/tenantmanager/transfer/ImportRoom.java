@@ -11,20 +11,23 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heap that one import may take. At its peak, a node holds the decoded state and two copies of one group's image.
- * <em>Confined to:</em> one thread.
+ * Reserves the heap for one import, and refuses an import that does not fit. At its peak, a node has the decoded state
+ * and two copies of one group's image.
+ *
+ * <p>If the heap account has no capacity, the import waits for the <em>loan</em>, which lets one import at a time
+ * exceed the account. <em>Confined to:</em> one thread.
  */
 final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
-    /** Images up to this part of the heap fit whatever they decode to. */
+    /** Images up to the heap divided by this number fit, however large their decoded state is. */
     private static final int SAFE_SHARE = 32;
 
     private static final int USABLE_PERCENT = 70;
     private static final int ORDINARY_RECORD_BYTES = 2 << 20;
 
-    /** A record as it is gathered, joined, and decoded or sent on. */
+    /** A record exists three times: in pieces, joined, and decoded or forwarded. */
     private static final int RECORD_COPIES = 3;
 
-    /** Two copies of an image, and what it is likely to decode to. */
+    /** The estimated heap for an image, in multiples of its size: two copies, and its decoded state. */
     private static final int IMAGE_COPIES = 10;
 
     private final long maxBytes;
@@ -37,7 +40,7 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
     private long recordBytes;
     private long totalBytes;
 
-    /** @param ticket waits for the loan, if the account has no room */
+    /** @param ticket waits for the loan if the heap account has no capacity */
     ImportRoom(long maxBytes, HeapAccount heap, TransferQueue.Ticket ticket) {
         this.maxBytes = maxBytes;
         this.usedBytes = heap.usedBytes();
@@ -46,7 +49,10 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
         this.reserved = new HeapReservation(heap, HeapAccount.IMPORTED, HeapReservation.Kind.IMPORT, new Object());
     }
 
-    /** What an export says about a tenant that holds so much heap. An image is smaller than its decoded state. */
+    /**
+     * Returns an export's note on the heap that its import will need, if the tenant is large. It assumes that an image
+     * is smaller than its decoded state.
+     */
     static List<String> notes(long stateBytes, long maxBytes) {
         return stateBytes <= maxBytes / SAFE_SHARE
                 ? List.of()
@@ -58,7 +64,10 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
         return (peakBytes * 100 / USABLE_PERCENT >> 20) + 1;
     }
 
-    /** An ordinary record after the manifest is charged without asking, so that the loan is free during a long copy. */
+    /**
+     * Reserves heap for the next record. An ordinary record after the manifest is charged unconditionally, so that the
+     * loan stays free during a long copy.
+     */
     @Override
     public void admitRecord(int bytes) throws IOException {
         if (begun && bytes <= ORDINARY_RECORD_BYTES) {
@@ -93,7 +102,7 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
             }
             return reserved;
         });
-        // The import that it has waited for has added a tenant.
+        // The import for which this one has waited has added a tenant.
         usedBytes += Math.max(0, tenantBytes() - beforeBytes);
     }
 
@@ -104,8 +113,8 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
     /**
      * Admits the next part of an image.
      *
-     * @param imageBytes of the image so far, with this part
-     * @param stateBytes the heap that the tenant held at its source; null if the archive does not say
+     * @param imageBytes the size of the image so far, including this part
+     * @param stateBytes the heap that the tenant used in the source cluster; null if the archive does not say
      */
     void admit(int partBytes, long imageBytes, @Nullable Long stateBytes) throws IOException {
         inImage = true;
@@ -134,7 +143,9 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
         return new TransferRefused(new ControlResult.Refused(ControlResult.Reason.QUOTA_EXCEEDED, "", why));
     }
 
-    /** After the manifest and after each group. An import beyond the safe share keeps the loan. */
+    /**
+     * Releases the reservation after the manifest and after each group. An import beyond the safe share keeps the loan.
+     */
     void partEnded() {
         begun = true;
         inImage = false;
@@ -148,7 +159,7 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
         }
     }
 
-    /** Gives back what it holds. May be repeated. */
+    /** Releases all reserved heap. It may be called repeatedly. */
     @Override
     public void close() {
         chargeRecord(0);

@@ -95,7 +95,10 @@ final class ManifestCheck {
                         "queue " + key));
     }
 
-    /** A sibling without queues is valid: it held a partition of a deleted queue. */
+    /**
+     * Checks that a group agrees with its neighbouring siblings. A sibling without queues is valid, because it
+     * contained a partition of a deleted queue.
+     */
     private static void partitions(TenantRecord tenant, GroupRecord group, int format) {
         String home = Partitions.home(group.name());
         int number = Math.max(0, Partitions.numberIn(group.name()));

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the index pages of one group of an archive in a temporary file, until its state has been checked against them.
- * They hold no bodies, keys or headers. <em>Confined to:</em> one thread.
+ * Buffers the index pages of one archived group in a temporary file, until the group's state has been checked against
+ * them. The pages contain no bodies, message keys or headers. <em>Confined to:</em> one thread.
  */
 final class PageSpool implements Closeable {
     private final Map<Long, Span> spans = new HashMap<>();
@@ -25,7 +25,11 @@ final class PageSpool implements Closeable {
 
     private record Span(long offset, int sizeBytes) {}
 
-    /** Keeps those of the messages that are index pages. @param messages as many as the ranges have */
+    /**
+     * Stores the messages that are index pages, and ignores the others.
+     *
+     * @param messages the messages of the ranges
+     */
     void add(List<MessageRange> ranges, ByteBuffer messages) throws IOException {
         int at = 0;
         for (MessageRange range : ranges) {
@@ -39,7 +43,7 @@ final class PageSpool implements Closeable {
         }
     }
 
-    private void write(long place, ByteBuffer page) throws IOException {
+    private void write(long location, ByteBuffer page) throws IOException {
         try {
             if (file == null) {
                 file = FileChannel.open(
@@ -48,20 +52,20 @@ final class PageSpool implements Closeable {
                         StandardOpenOption.WRITE,
                         StandardOpenOption.DELETE_ON_CLOSE);
             }
-            spans.put(place, new Span(file.position(), page.remaining()));
+            spans.put(location, new Span(file.position(), page.remaining()));
             while (page.hasRemaining()) {
                 file.write(page);
             }
         } catch (IOException e) {
             throw TransferRefused.unavailable("the node cannot write a temporary file (" + e.getMessage()
-                    + "): give it a java.io.tmpdir with 10 bytes of room for each message of the largest group");
+                    + "): give it a java.io.tmpdir with 10 free bytes for each message of the largest group");
         }
     }
 
-    /** Returns the message of the page that was at this place of the source's log, or null. */
+    /** Returns the message of the index page that had this location in the source's log, or null. */
     @Nullable
-    ByteBuffer read(long place) {
-        Span span = spans.get(place);
+    ByteBuffer read(long location) {
+        Span span = spans.get(location);
         if (span == null || file == null) {
             return null;
         }

@@ -33,12 +33,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one moment of a tenant as an archive. <em>Confined to:</em> one thread, which it blocks. */
+/**
+ * Writes a consistent copy of one tenant to an archive: its definitions, and the messages and state of its groups on
+ * disk. <em>Confined to:</em> one thread, which it blocks.
+ */
 final class TenantExport implements AutoCloseable {
-    private static final long PATIENCE_MS = 10_000;
+    private static final long RETRY_TIMEOUT_MS = 10_000;
     private static final long KEEP_OPEN_NS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Two copies of a piece of the default size. Of a larger piece, the rest is charged when it has arrived. */
+    /**
+     * The heap for two copies of a piece of the default size. A larger piece is charged for the rest when it has
+     * arrived.
+     */
     private static final long PIECE_BYTES = 512 << 10;
 
     private final HeapAccount heap;
@@ -56,9 +62,12 @@ final class TenantExport implements AutoCloseable {
         this.shards = shards;
     }
 
-    /** Has the shards keep the tenant's state as it is now. After a failure it holds nothing, and may be repeated. */
+    /**
+     * Makes the shards capture the tenant's current state. After a failure nothing stays reserved, so the caller may
+     * retry.
+     */
     TenantManifest capture(String name) throws IOException {
-        return Waits.retrying(PATIENCE_MS, () -> {
+        return Waits.retrying(RETRY_TIMEOUT_MS, () -> {
             try {
                 return captureOnce(name);
             } catch (IOException e) {
@@ -118,7 +127,10 @@ final class TenantExport implements AutoCloseable {
         }
     }
 
-    /** A shard may know a definition before this node does. */
+    /**
+     * Describes a captured group. It refuses a queue that the shard has, but that this node's control state does not
+     * have yet.
+     */
     private TenantManifest.GroupContent content(GroupRecord group, CapturedGroup captured) throws TransferRefused {
         List<String> locals = new ArrayList<>();
         for (CapturedQueue queue : captured.queues()) {
@@ -203,7 +215,7 @@ final class TenantExport implements AutoCloseable {
                 groups.get(0).shard(), ShardQuestion.EXPORT, new ExportAsk(step, exportId, tenantId, ids, position));
     }
 
-    /** A shard that misses this ends the export after a timeout. */
+    /** Ends the export in the shards. A shard that misses the request ends it after a timeout. */
     @Override
     public void close() {
         byShard.values().forEach(groups -> ask(groups, Step.CLOSE, 0));

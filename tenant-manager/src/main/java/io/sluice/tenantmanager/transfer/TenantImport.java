@@ -29,12 +29,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Makes a new tenant from an archive. <em>Confined to:</em> one thread, which it blocks; used once. */
+/**
+ * Creates a new tenant from an archive. It stages the tenant in the control shard, sends its groups to the data shards,
+ * and then makes it visible. <em>Confined to:</em> one thread, which it blocks; used once.
+ */
 final class TenantImport {
     /** Fits the smallest {@code log.maxEntryBytes}. */
     private static final int KEY_BATCH_BYTES = 64 * 1024;
 
-    private static final long PATIENCE_MS = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
 
     private final ControlService control;
     private final DataShards shards;
@@ -42,8 +45,8 @@ final class TenantImport {
     private final ArchivedGroups groups;
     private final ImportStep.BeginImport begin;
 
-    /** They come in entries of their own. */
-    private final List<Key> keysApart;
+    /** The API keys that are sent in separate entries, because they might not fit into one. */
+    private final List<Key> separateKeys;
 
     private final KeyMaterial material = new KeyMaterial();
     private final List<String> notes = new ArrayList<>();
@@ -66,7 +69,7 @@ final class TenantImport {
         room.partEnded();
         this.groups = new ArchivedGroups(archive, shards, control.nowMs(), order.holdExpiry(), room);
         TenantKeys keys = manifest.tenant().keyTable();
-        this.keysApart = FormatFeature.DEVICE_KEYS.isIn(
+        this.separateKeys = FormatFeature.DEVICE_KEYS.isIn(
                         control.state().cluster().version())
                 ? keys.values().stream().filter(key -> key.signing() == null).toList()
                 : List.of();
@@ -74,10 +77,10 @@ final class TenantImport {
                 control.state().has(FormatFeature.KAFKA) ? manifest.tenant().withLastingIds() : manifest.tenant();
         this.begin = new ImportStep.BeginImport(
                 Objects.requireNonNullElse(order.name(), manifest.tenant().name()),
-                tenant.withKeys(keys.without(keysApart), tenant.changedMs()),
+                tenant.withKeys(keys.without(separateKeys), tenant.changedMs()),
                 node,
                 shards.count());
-        // With all keys, which need memory too.
+        // The preview includes all API keys, because they need memory too.
         Waits.done(Future.succeededFuture(
                 control.preview(new ImportStep.BeginImport(name(), manifest.tenant(), node, shards.count()))));
     }
@@ -93,7 +96,7 @@ final class TenantImport {
         return manifest.summary(name(), notes, groups.expiry()).without(groups.orphanedResults());
     }
 
-    /** After a failure, {@link TenantTransfers} cancels what has begun. */
+    /** Performs the import. After a failure, {@link TenantTransfers} cancels the staged tenant. */
     TransferSummary run(Function<ControlCommand, Future<ControlResult>> log) throws IOException {
         long index = Waits.done(log.apply(begin)).index();
         TenantRecord copy = control.state().imports().stream()
@@ -105,7 +108,7 @@ final class TenantImport {
         groups.read(manifest, copy, this::send);
         ControlResult.Done done = Waits.done(log.apply(finishing(copy.id())));
         if (!Waits.on(
-                "the shards", control.awaitTasks(done.tasks(), PATIENCE_MS).eventually(control::awaitOtherNodes))) {
+                "the shards", control.awaitTasks(done.tasks(), TIMEOUT_MS).eventually(control::awaitOtherNodes))) {
             notes.add("some queues are not ready yet: GET /v1/pending says what they wait for");
         }
         return manifest.summary(name(), notes, groups.expiry()).without(groups.orphanedResults());
@@ -114,21 +117,24 @@ final class TenantImport {
     private void sendKeys(long tenantId, Function<ControlCommand, Future<ControlResult>> log) throws IOException {
         ObjectMapper mapper = EntryCodec.mapper();
         int end = 0;
-        while (end < keysApart.size()) {
+        while (end < separateKeys.size()) {
             int first = end;
             int bytes = 0;
-            while (end < keysApart.size() && bytes < KEY_BATCH_BYTES) {
-                bytes += mapper.writeValueAsBytes(keysApart.get(end++)).length;
+            while (end < separateKeys.size() && bytes < KEY_BATCH_BYTES) {
+                bytes += mapper.writeValueAsBytes(separateKeys.get(end++)).length;
             }
-            Waits.done(log.apply(new ImportStep.ImportKeys(name(), tenantId, keysApart.subList(first, end))));
+            Waits.done(log.apply(new ImportStep.ImportKeys(name(), tenantId, separateKeys.subList(first, end))));
         }
     }
 
-    /** The commands of a move may be repeated, so an import outlasts an election. */
+    /**
+     * Sends a command to a group's shard. The commands of a move are idempotent, so they are retried across an
+     * election.
+     */
     private void send(GroupRecord group, ShardCommand command) throws IOException {
         String shard = "shard " + group.shard();
         Optional<ShardEvent.Failed> failed =
-                Waits.retrying(PATIENCE_MS, () -> Waits.on(shard, shards.tell(group.shard(), command)));
+                Waits.retrying(TIMEOUT_MS, () -> Waits.on(shard, shards.tell(group.shard(), command)));
         if (failed.isPresent()) {
             throw new TransferRefused(new Refused(
                     ControlResult.Reason.CONFLICT,
@@ -184,7 +190,7 @@ final class TenantImport {
             if (text != null) {
                 copy = copy.sealedAs(secret.id(), control.secrets().seal(tenantId, newId, text));
             } else if (secret.equals(key.secret())) {
-                notes.add("signing key '" + key.name() + "' is sealed by another cluster: rotate it before it signs");
+                notes.add("signing key '" + key.name() + "' was encrypted by another cluster: rotate it before you use it");
             }
         }
         return copy;

@@ -22,10 +22,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first record of an export. The names of the components are the archive's format: never rename one.
+ * The first record of a tenant's archive, with its definitions and the list of its groups. The names of the components
+ * are part of the archive's format, so never rename one.
  *
  * @param contents the groups on disk, in the order in which they follow
- * @param heapBytes the most that the tenant held on one node; null before format 4
+ * @param heapBytes the largest heap that the tenant used on any node; null before format version 4
  */
 record TenantManifest(
         TenantRecord tenant,
@@ -34,7 +35,7 @@ record TenantManifest(
         List<GroupContent> contents,
         @Nullable Long heapBytes) {
 
-    /** @param format of its image */
+    /** @param format the format version of the group's image */
     record GroupContent(String group, int format, long messages, long bytes, List<String> localQueues) {}
 
     TenantManifest withHeap(long bytes) {
@@ -48,7 +49,7 @@ record TenantManifest(
 
     static TenantManifest read(ArchiveReader archive, int clusterFormat) throws IOException {
         if (!(archive.next() instanceof Item.Manifest item)) {
-            throw new IOException("this archive does not begin with a manifest: take a file of `tenant export`");
+            throw new IOException("this archive does not begin with a manifest: use a file that `tenant export` wrote");
         }
         if (item.format() > clusterFormat) {
             throw new IOException("the archive has format " + item.format() + ", and this cluster is at "
@@ -64,7 +65,7 @@ record TenantManifest(
         }
     }
 
-    /** The ids of groups and queues in that copy of the tenant, by their ids here. */
+    /** Maps the ids of the archived groups and queues to their ids in the imported copy of the tenant. */
     Map<Long, Long> idsIn(TenantRecord copy) {
         Map<Long, Long> ids = new HashMap<>();
         tenant.groups().forEach((name, group) -> {

@@ -64,7 +64,11 @@ public final class TenantTransfers implements AutoCloseable {
         this.sweepTimer = parts.vertx().setPeriodic(SWEEP_MS, fired -> cancelAbandoned());
     }
 
-    /** @param target asked for the stream once the state is captured; the stream may block */
+    /**
+     * Exports a tenant.
+     *
+     * @param target provides the output stream once the state is captured; the stream may block
+     */
     public Future<TransferSummary> export(
             String name, Requester by, TransferClient client, Function<TransferSummary, OutputStream> target) {
         return start(() -> {

@@ -22,7 +22,7 @@ final class TransferQueue {
         this.maxWaitMs = maxWaitMs;
     }
 
-    /** Begins a transfer. It lets a waiting one poll first, so a series of new transfers cannot starve that one. */
+    /** Begins a transfer. If others wait, it pauses first, so that a series of new transfers cannot starve them. */
     Ticket enter(TransferClient client) {
         if (!waiting.isEmpty()) {
             Waits.pause(3 * pollMs);

@@ -4,7 +4,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import java.io.IOException;
 
-/** An export or import cannot go on, for a reason other than its archive or its connection. */
+/** Thrown when an export or import cannot continue, for a reason other than its archive or its connection. */
 public final class TransferRefused extends IOException {
     private static final long serialVersionUID = 1L;
     private final transient Refused refused;
@@ -24,7 +24,7 @@ public final class TransferRefused extends IOException {
         return new TransferRefused(new Refused(ControlResult.Reason.UNAVAILABLE, "", message));
     }
 
-    /** Another transfer has the memory that this one needs. */
+    /** Creates a refusal for a transfer whose memory another transfer is using. The caller may wait and retry. */
     static TransferRefused noMemory(String message) {
         return new TransferRefused(new Refused(ControlResult.Reason.UNAVAILABLE, "", message), true);
     }

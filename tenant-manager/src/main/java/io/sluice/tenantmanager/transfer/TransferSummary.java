@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an archive holds, for people.
+ * The result of an export or import, as shown to the operator.
  *
- * @param bytes of the messages, about
+ * @param bytes the approximate size of the messages
  * @param notes what was left out or changed
- * @param expiry only of an import
+ * @param expiry null for an export
  */
 public record TransferSummary(
         String tenant,

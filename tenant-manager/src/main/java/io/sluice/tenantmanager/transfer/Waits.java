@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Blocks the thread of an export or import. */
+/** Blocking helpers for the thread of an export or import: they wait for futures, and retry refused attempts. */
 public final class Waits {
     private static final long TIMEOUT_S = 60;
     private static final long PAUSE_MS = 200;
@@ -20,14 +20,18 @@ public final class Waits {
         T run() throws IOException;
     }
 
-    /** @param whom names what is waited for, in the error */
+    /**
+     * Waits for a future, and converts a failure or a timeout into {@link TransferRefused}.
+     *
+     * @param whom the name of the other party, for the error text
+     */
     public static <T> T on(String whom, Future<T> future) throws IOException {
         try {
             return future.toCompletionStage().toCompletableFuture().get(TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw TransferRefused.unavailable(whom + ": " + future.cause().getMessage() + "; try again");
         } catch (TimeoutException e) {
-            throw TransferRefused.unavailable(whom + " was silent for " + TIMEOUT_S + " s: try again");
+            throw TransferRefused.unavailable(whom + " did not respond within " + TIMEOUT_S + " s: try again");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node stops");
@@ -35,8 +39,8 @@ public final class Waits {
     }
 
     /** Repeats the attempt while it is refused as unavailable. Waiting for memory is left to the caller. */
-    static <T> T retrying(long patienceMs, Attempt<T> attempt) throws IOException {
-        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
+    static <T> T retrying(long timeoutMs, Attempt<T> attempt) throws IOException {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (true) {
             try {
                 return attempt.run();

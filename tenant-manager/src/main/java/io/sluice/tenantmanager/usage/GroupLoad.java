@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What a group asks of its shard. Neither figure changes when the group moves.
+ * The load that a group puts on its shard, for planning a rebalance. Neither value changes when the group moves.
  *
- * @param traffic messages published and delivered in this hour; each 1,024 of their bytes count as one more
+ * @param traffic the messages published and delivered in this hour; each 1,024 of their bytes count as one more message
  */
 public record GroupLoad(long traffic, long storedBytes) {
     public static final GroupLoad NONE = new GroupLoad(0, 0);
@@ -28,9 +28,9 @@ public record GroupLoad(long traffic, long storedBytes) {
     }
 
     /**
-     * Asks all shards, and blocks.
+     * Queries all shards, and returns a function from a group to its load. Blocks.
      *
-     * @throws UsageUnavailable if one does not answer
+     * @throws UsageUnavailable if a shard does not respond
      */
     public static Function<GroupRecord, GroupLoad> measure(DataShards shards, long nowMs) {
         ShardCounts counts = new ShardCounts(shards);

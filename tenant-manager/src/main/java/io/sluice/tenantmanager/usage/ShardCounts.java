@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks the leaders of the data shards for usage. Its methods block. Safe for any thread. */
+/** Reads the usage counts from the leaders of the data shards. Its methods block. Safe for any thread. */
 record ShardCounts(DataShards shards) {
-    private static final String SILENT = "a shard has no leader, so the records would be incomplete";
+    private static final String NO_LEADER = "a shard has no leader, so the records would be incomplete";
 
     List<Integer> onDisk() {
         return IntStream.range(0, shards.count()).boxed().toList();
@@ -28,13 +28,16 @@ record ShardCounts(DataShards shards) {
         return Stream.concat(onDisk().stream(), inMemory().stream()).toList();
     }
 
-    /** Stored bytes have one source in all shards, so a group that is being moved counts once. */
+    /**
+     * Reads all pages of a query. Stored bytes get the same source in all shards, so that a group that is being moved
+     * counts once.
+     */
     Collection<UsageRow> read(int shard, UsagePage.Query first) {
         Map<UsageRow.Id, UsageRow> rows = new HashMap<>();
         UsagePage.Query query = first;
         UsagePage page;
         do {
-            page = UsageUnavailable.unless(shards.ask(shard, ShardQuestion.USAGE, query), SILENT);
+            page = UsageUnavailable.unless(shards.ask(shard, ShardQuestion.USAGE, query), NO_LEADER);
             for (UsagePage.Row each : page.rows()) {
                 UsageRow row = UsageRow.of(query.stored() ? UsageRow.SAMPLED : page.source(), each);
                 // The temporary queues of a group share an id.
@@ -46,6 +49,6 @@ record ShardCounts(DataShards shards) {
     }
 
     void forget(int shard, long hour, long eventCount) {
-        UsageUnavailable.unless(shards.tell(shard, new ForgetUsageCommand(hour, eventCount).forShard()), SILENT);
+        UsageUnavailable.unless(shards.tell(shard, new ForgetUsageCommand(hour, eventCount).forShard()), NO_LEADER);
     }
 }

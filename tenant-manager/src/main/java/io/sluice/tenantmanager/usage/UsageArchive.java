@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Reads and writes the usage records in the control log. Its methods block. Safe for any thread. */
 final class UsageArchive {
-    /** A start replays about so many bytes of records at most. */
+    /** A snapshot is due after this many bytes of records, which limits the replay at a start. */
     private static final long SNAPSHOT_BYTES = 16 << 20;
 
     private static final int MAX_RELOCATED = 1_000;
@@ -53,7 +53,7 @@ final class UsageArchive {
         }
     }
 
-    /** Records those of the rows that are news. Returns their hours. */
+    /** Appends the rows that add to what is recorded, and returns the hours that changed. */
     Set<Long> write(Collection<UsageRow> rows) {
         long firstKept = UsageIndex.firstKeptHour(control.nowMs());
         Set<Long> changed = new HashSet<>();
@@ -74,13 +74,13 @@ final class UsageArchive {
     }
 
     private void append(RecordUsage block) {
-        ControlResult result = UsageUnavailable.unless(control.proposeOwn(block), "the control shard does not answer");
+        ControlResult result = UsageUnavailable.unless(control.proposeOwn(block), "the control shard does not respond");
         if (result instanceof ControlResult.Refused refused) {
             throw new UsageUnavailable(refused.message(), null);
         }
     }
 
-    /** Logs blocks again that keep nearly empty segments alive. */
+    /** Appends the blocks again that pin nearly empty segments, so that these can be reused. */
     void relocate() {
         long[] blocks = control.log().sparseSegments().stream()
                 .flatMapToLong(segment -> index.blocksIn(segment.firstIndex(), segment.lastIndex()))
@@ -91,7 +91,10 @@ final class UsageArchive {
         }
     }
 
-    /** The log's own rule waits for far more bytes than a start should decode. */
+    /**
+     * Takes a snapshot if many records follow the last one. The log's own threshold is far more than a start should
+     * decode.
+     */
     void snapshotIfDue() {
         if (index.liveBytes(control.log().status().snapshotIndex() + 1, Long.MAX_VALUE) >= SNAPSHOT_BYTES
                 && !control.log().hasReplicaCatchingUp()) {

@@ -14,11 +14,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the rows of one hour into entries of the control log, sorted by tenant.
+ * Encodes the usage rows of one hour into blocks, sorted by tenant, and decodes them. Each block is one entry of the
+ * control log.
  *
  * <p>A row is {@code flags, [tenantId, tenant], [queueId, queue], source, values}. Flags 1 and 2 announce the parts in
- * brackets, which are otherwise those of the row before. Each higher flag announces the value of a {@link UsageFigure}.
- * Numbers have seven bits a byte, the lowest first; text is its length and UTF-8.
+ * brackets, which otherwise equal those of the previous row. Each higher flag announces the value of a
+ * {@link UsageFigure}. Numbers have seven bits in each byte, the lowest first. A text is its length and its UTF-8.
  */
 final class UsageBlocks {
     /** Fits the smallest {@code log.maxEntryBytes}. A report for one tenant reads about one block for each hour. */

@@ -15,19 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings usage from the shards and from the tally into the archive, in rounds.
+ * Copies usage from the data shards and from the {@link UsageTally} into the {@link UsageArchive}, in a round every
+ * five minutes.
  *
- * <p><i>Invariants:</i> a round writes only what the archive lacks, so any node may repeat it. A shard forgets an hour
- * only after an earlier round has recorded it. <i>Confined to:</i> one thread, which it blocks.
+ * <p><i>Invariants:</i> a round writes only what the archive lacks, so any node may repeat it. A shard deletes an
+ * hour's counts only after an earlier round has recorded them. <i>Confined to:</i> one thread, which it blocks.
  */
 final class UsageCollector {
     private static final Logger LOG = LoggerFactory.getLogger(UsageCollector.class);
     private static final long ROUND_MS = TimeUnit.MINUTES.toMillis(5);
 
-    /** A node has more urgent work at first. */
+    /** The delay before the first round, because a starting node has more urgent work. */
     private static final long WARM_UP_MS = TimeUnit.MINUTES.toMillis(2);
 
-    /** So long after its end, every replica of the control shard has the records of an hour. */
+    /** This long after the end of an hour, every replica of the control shard has its records. */
     private static final long SETTLED_MS = 2 * ROUND_MS;
 
     private final ControlService control;
@@ -45,7 +46,7 @@ final class UsageCollector {
         this.startedMs = control.nowMs();
     }
 
-    /** Called every few seconds. A round that fails is tried again at the next call. */
+    /** Runs a round if one is due. It is called every few seconds, so a failed round is retried at the next call. */
     void step() {
         copyFromMemory();
         long nowMs = control.nowMs();
@@ -62,7 +63,7 @@ final class UsageCollector {
         archive.snapshotIfDue();
     }
 
-    /** Records what the end of this node could lose. */
+    /** Records the tally, which would be lost when this node stops. */
     void save() {
         copyFromMemory();
         archive.write(tally.before(Long.MAX_VALUE));
@@ -74,7 +75,9 @@ final class UsageCollector {
                 memoryShard -> tally.merge(shards.read(memoryShard, UsagePage.Query.counts(0, 0, Long.MAX_VALUE))));
     }
 
-    /** Returns whether all shards answered. */
+    /**
+     * Records the usage of all shards, and deletes their counts of settled hours. Returns whether all shards responded.
+     */
     private boolean collect(long nowMs, long settledHour) {
         long hour = nowMs / UsagePage.HOUR_MS;
         boolean existed =
@@ -97,7 +100,10 @@ final class UsageCollector {
         return complete;
     }
 
-    /** A shard without a leader does not keep the others from being recorded. */
+    /**
+     * Queries each shard, and returns whether all responded. A shard without a leader does not stop the others from
+     * being recorded.
+     */
     private static boolean askEach(List<Integer> numbers, Consumer<Integer> question) {
         boolean complete = true;
         for (int shard : numbers) {

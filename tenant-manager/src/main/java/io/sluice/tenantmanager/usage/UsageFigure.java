@@ -2,7 +2,7 @@ package io.sluice.tenantmanager.usage;
 
 import java.util.List;
 
-/** The numbers of a usage record. Blocks in the log hold them in this order, so new ones come last. */
+/** The statistics of a usage record. Blocks in the log store them in this order, so add new ones at the end. */
 public enum UsageFigure {
     PUBLISHED("published"),
     PUBLISHED_BYTES("publishedBytes"),
@@ -27,7 +27,7 @@ public enum UsageFigure {
         return label;
     }
 
-    /** The value for two spans of time together. */
+    /** Combines the values of two periods: the maximum for stored bytes and connections, and otherwise the sum. */
     long overTime(long earlier, long later) {
         return this == STORED_BYTES || this == CONNECTIONS ? Math.max(earlier, later) : earlier + later;
     }

@@ -4,11 +4,11 @@ import java.time.LocalDate;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which usage records are wanted.
+ * A request for usage records.
  *
- * @param tenantId 0 for all tenants, deleted ones too
- * @param tenant only the tenants that have or had this name; empty for any
- * @param endHour the first hour that is not wanted
+ * @param tenantId 0 for all tenants, including deleted ones
+ * @param tenant selects the tenants that have or had this name; empty for any
+ * @param endHour the first hour after the requested period
  */
 public record UsageQuery(long tenantId, String tenant, long fromHour, long endHour, Span step, boolean byQueue) {
     /** The time that one record covers, in UTC. */

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The usage records of the cluster, as one node collects and reads them. Safe for any thread.
+ * The entry class for usage records on one node: it runs their collection, and creates reports from them. Safe for any
+ * thread.
  *
- * <p>Collecting, the reports of operators and those of tenants have one thread each, so none waits for another.
+ * <p>Collection, operators' reports and tenants' reports each have their own thread, so none waits for another.
  */
 public final class UsageRecords implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsageRecords.class);
@@ -42,7 +43,7 @@ public final class UsageRecords implements AutoCloseable {
     private final ExecutorService forTenants = thread("sluice-usage-tenants");
     private volatile boolean resumed;
 
-    /** Whether it collects. Before, the time of the cluster may be unknown. */
+    /** Whether collection has started. Before that, the cluster's time may be unknown. */
     private volatile boolean started;
 
     public UsageRecords(ControlService control, DataShards shards) {
@@ -81,7 +82,10 @@ public final class UsageRecords implements AutoCloseable {
         };
     }
 
-    /** In a cluster that stops as a whole, the save may find no majority. A node alone can only be slow. */
+    /**
+     * Returns the timeout of the last save. It is short in a cluster, which may be stopping as a whole and have no
+     * majority.
+     */
     private long saveTimeoutMs() {
         return control.state().cluster().members().size() == 1 ? SAVE_ALONE_TIMEOUT_MS : SAVE_TIMEOUT_MS;
     }
@@ -97,7 +101,7 @@ public final class UsageRecords implements AutoCloseable {
                 task.run();
             }
         } catch (UsageUnavailable e) {
-            LOG.info("usage is recorded later: {}", e.getMessage());
+            LOG.info("usage could not be recorded now, and will be retried: {}", e.getMessage());
         } catch (RuntimeException e) {
             // A step may outlast the stop of the node.
             if (started) {
@@ -106,14 +110,14 @@ public final class UsageRecords implements AutoCloseable {
         }
     }
 
-    /** Takes the sample of one second, for the whole cluster. The first call may read the disk. */
+    /** Adds one second's samples of the whole cluster to the tally. The first call may read the disk. */
     public void sampled(List<TenantSample> samples) {
         if (!started || !isInForce()) {
             return;
         }
         long hour = control.nowMs() / UsagePage.HOUR_MS;
         if (!resumed) {
-            // The time held back goes on from what was recorded before this node started.
+            // The throttled time continues from the value that was recorded before this node started.
             tally.merge(archive.read(hour, 0).values());
             resumed = true;
         }
@@ -141,11 +145,12 @@ public final class UsageRecords implements AutoCloseable {
 
     private UsageReport read(UsageQuery query) {
         if (!control.directory().isCaughtUp() || control.staleMs() > 0) {
-            throw new UsageUnavailable("this node is not in touch with the control shard's leader", null);
+            throw new UsageUnavailable("this node cannot reach the control shard's leader", null);
         }
         long nowMs = control.nowMs();
         long now = nowMs / UsagePage.HOUR_MS;
-        // Before the archive is read: what is forgotten meanwhile is there by then.
+        // The shards are read before the archive, so that counts which they delete meanwhile are already in the
+        // archive.
         Map<Long, List<UsageRow>> recent = recent(query, now);
         long last = recent.keySet().stream().reduce(now, Math::max);
         long end = Math.min(query.endHour(), last + 1);
@@ -175,7 +180,7 @@ public final class UsageRecords implements AutoCloseable {
                 .collect(Collectors.groupingBy(UsageRow::hour));
     }
 
-    /** Interrupts no thread: that would close a file of the log which it reads. */
+    /** Stops the threads without interrupting them, because an interrupt would close a log file that they read. */
     @Override
     public void close() {
         List.of(collecting, forOperators, forTenants).forEach(ExecutorService::shutdown);

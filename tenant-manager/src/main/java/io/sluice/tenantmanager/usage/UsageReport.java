@@ -10,12 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sums up rows to the records that a query asks for. <i>Confined to:</i> one thread at a time. */
+/** Sums usage rows into the records that a {@link UsageQuery} requests. <i>Confined to:</i> one thread at a time. */
 public final class UsageReport {
-    /** A report with so many records ends before the next span of time. */
+    /** Once a report has this many records, its page ends before the next period. */
     public static final int PAGE_RECORDS = 20_000;
 
-    /** Bounds the heap where a single span has more. */
+    /** Limits the heap of a report in which a single period has more records than a page. */
     public static final int MAX_RECORDS = 100_000;
 
     private final UsageQuery query;
@@ -39,7 +39,7 @@ public final class UsageReport {
         this.directory = directory;
     }
 
-    /** Takes the hours in order. Returns false if the report is full, and ends before this one. */
+    /** Adds the rows of one hour; hours must come in order. Returns false, and adds nothing, if the page is full. */
     boolean add(long hour, Collection<UsageRow> rows, boolean isOver) {
         long start = query.startOf(hour);
         if (isTooLarge() || start == hour && sums.size() >= PAGE_RECORDS) {
@@ -62,7 +62,7 @@ public final class UsageReport {
         return true;
     }
 
-    /** A tenant that was restored may have another name now. */
+    /** Returns the tenant's current name, which may differ from the recorded one after an undelete. */
     private String name(UsageRow row) {
         return names.computeIfAbsent(row.id().tenantId(), id -> {
             TenantView tenant = directory.tenant(id);
@@ -70,7 +70,7 @@ public final class UsageReport {
         });
     }
 
-    /** If so, its records are incomplete and must not be shown. */
+    /** Returns whether the report exceeded its limit. Its records are then incomplete, and must not be shown. */
     public boolean isTooLarge() {
         return sums.size() > MAX_RECORDS;
     }
@@ -80,7 +80,7 @@ public final class UsageReport {
         return nextHour;
     }
 
-    /** By time, tenant and queue. */
+    /** Returns the records, sorted by time, tenant and queue. */
     public List<Sum> records() {
         List<Sum> records = new ArrayList<>();
         sums.forEach((of, values) ->

@@ -6,19 +6,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one source knows of one queue in one hour. The array is never changed once it is here.
+ * The usage of one queue in one hour, as counted by one source, such as a shard. The array is never changed.
  *
- * <p><i>Invariants:</i> the values of a key only grow. So of several copies the greatest counts, and a row may be
- * recorded twice.
+ * <p><i>Invariants:</i> the values for one id only grow. So the greatest of several copies is the right one, and a row
+ * may be recorded twice.
  *
- * @param queue {@code group/queue}; empty for figures of the whole tenant
+ * @param queue {@code group/queue}; empty for statistics of the whole tenant
  * @param values by {@link UsageFigure#ordinal()}
  */
 record UsageRow(Id id, String tenant, String queue, long[] values) {
-    /** The source of figures that any node may sample. */
+    /** The source of values that any node may sample. */
     static final long SAMPLED = 0;
 
-    /** @param queueId 0 for figures of the whole tenant */
+    /** @param queueId 0 for statistics of the whole tenant */
     record Id(long hour, long tenantId, long queueId, long source) {}
 
     static UsageRow of(long source, UsagePage.Row row) {
@@ -43,7 +43,7 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
         return values[figure.ordinal()];
     }
 
-    /** As the shard sums it up to tell whether an hour has changed. */
+    /** Returns the same sum by which a shard detects that an hour's counts have changed. */
     long eventCount() {
         return get(UsageFigure.PUBLISHED) + get(UsageFigure.DELIVERED) + get(UsageFigure.ACKED);
     }
@@ -60,7 +60,9 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
         return new UsageRow(id, tenant, queue, sums);
     }
 
-    /** Whether it must be recorded. Stored bytes are sampled once an hour, so the first sample stays. */
+    /**
+     * Returns whether this row must be recorded. Stored bytes are sampled once an hour, so their first sample stays.
+     */
     boolean addsTo(@Nullable UsageRow recorded) {
         return recorded == null
                 || get(UsageFigure.STORED_BYTES) == 0 && !Arrays.equals(max(recorded).values, recorded.values);

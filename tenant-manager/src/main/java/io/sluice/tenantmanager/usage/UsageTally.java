@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Recent usage that no log counts: connections, time held back, and the messages of groups in memory. Each node keeps
- * it for the whole cluster, so it outlives the failure of one. Safe for any thread.
+ * Accumulates in memory the recent usage that no log counts: connections, throttled time, and the messages of in-memory
+ * groups. Each node has the tally of the whole cluster, so it survives the failure of one node. Safe for any thread.
  */
 final class UsageTally {
     private final Map<UsageRow.Id, UsageRow> rows = new ConcurrentHashMap<>();

@@ -15,7 +15,7 @@ public final class UsageUnavailable extends RuntimeException {
         super(message, cause);
     }
 
-    /** Blocks until the result is there, or throws one of these. */
+    /** Waits for the result, and throws this exception with the message after a failure or a timeout. */
     static <T> T unless(Future<T> result, String message) {
         try {
             return result.toCompletionStage().toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -1,4 +1,4 @@
-/** Usage records: collects what shards count and nodes sample, keeps it in the control log, and sums it up. */
+/** Collects the usage that shards count and nodes sample, stores it in the control log, and sums it into reports. */
 @NullMarked
 package io.sluice.tenantmanager.usage;
 

@@ -15,33 +15,38 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that changes the control shard's state. A field that is null keeps its value, or takes its default where
- * the thing is new.
+ * A command of the control log; every change of the control state is one. A null field leaves the current value
+ * unchanged, or gives a new object the default.
+ *
+ * <p>Commands are stored as JSON, so the names of their components must not change.
  */
 public interface ControlCommand {
-    /** What it does, for the audit log. */
+    /** Returns the name of the action, for the audit log. */
     String action();
 
-    /** What it is about, for the audit log. */
+    /** Returns the name of the affected object, for the audit log. */
     String target();
 
-    /** Whether it is an act of somebody though nothing changes here. */
+    /**
+     * Returns whether the command records an action outside the control state. It is then audited as done, although it
+     * changes nothing here.
+     */
     default boolean isAct() {
         return false;
     }
 
-    /** The {@link io.sluice.protocol.FormatVersion} from which on all nodes can read it. */
+    /** Returns the first {@link io.sluice.protocol.FormatVersion} in which all nodes can read the command. */
     default int since() {
         return 1;
     }
 
     /**
-     * Onboards or updates a tenant. Groups, queues and keys that are not named stay as they are.
+     * Creates or updates a tenant. Groups, queues and API keys that it does not name stay unchanged.
      *
-     * @param mustExist refused where the tenant does not exist
-     * @param shardCount number of data shards, for the placement of new groups
-     * @param account at random, for a tenant that is new; the next one that is free if another has it
-     * @param owner empty to take it away, as {@code contact}
+     * @param mustExist whether the command is refused if the tenant does not exist
+     * @param shardCount the number of data shards, for placing new groups
+     * @param account a random account number for a new tenant; if that is taken, the tenant gets the next free one
+     * @param owner empty removes the owner; the same applies to {@code contact}
      */
     record PutTenant(
             String tenant,
@@ -108,9 +113,9 @@ public interface ControlCommand {
     }
 
     /**
-     * Adds a key. It is refused where the name is taken, unless it repeats that key with its supplied secret.
+     * Adds an API key. It is refused if the name is taken, unless it repeats that key with the same supplied secret.
      *
-     * @param signing null for a key that clients only show
+     * @param signing null unless the key is a signing key
      */
     record AddKey(String tenant, KeySpec key, @Nullable SigningSpec signing) implements ControlCommand {
         @Override
@@ -130,10 +135,10 @@ public interface ControlCommand {
     }
 
     /**
-     * Adds all of these keys, or none where one would be refused as by {@link AddKey}.
+     * Adds device keys: all of them, or none if {@link AddKey} would refuse one.
      *
-     * @param hashes of their secrets, by their names
-     * @param seeds as {@link KeySpec#seed}, for the keys whose secrets were supplied; null if there are none
+     * @param hashes the hash of each key's secret, by the key's name
+     * @param seeds the {@link KeySpec#seed} of each key whose secret was supplied; null if there are none
      */
     record AddDeviceKeys(
             String tenant,
@@ -183,7 +188,11 @@ public interface ControlCommand {
         }
     }
 
-    /** @param made whether all keys that were made with it are revoked, too, and those that were made with these */
+    /**
+     * Revokes an API key permanently.
+     *
+     * @param made whether the keys that were created with it are revoked too, transitively
+     */
     record RevokeKey(String tenant, String key, boolean made) implements ControlCommand {
         @Override
         public String action() {
@@ -197,12 +206,12 @@ public interface ControlCommand {
     }
 
     /**
-     * Gives a key another secret; the one that it has stays valid for a while.
+     * Gives an API key a new secret. The current secret stays valid for a limited time.
      *
-     * @param hash of the new secret
-     * @param oldValidMs 0: the old one ends at once
-     * @param sealed the new secret of a signing key, encrypted; else null
-     * @param supplied true if the caller chose the secret; else null, which is not logged
+     * @param hash the hash of the new secret
+     * @param oldValidMs how long the current secret stays valid; 0 ends it at once
+     * @param sealed the encrypted new secret of a signing key; otherwise null
+     * @param supplied true if the caller chose the secret; otherwise null, which is not logged
      */
     record RotateKey(
             String tenant,
@@ -233,10 +242,10 @@ public interface ControlCommand {
     }
 
     /**
-     * Ends one of a key's two secrets; the other one stays, for as long as the key.
+     * Ends one of an API key's two secrets. The other one then stays valid as long as the key.
      *
-     * @param old whether the older one
-     * @param id the secret that is meant, or 0 for whichever it is
+     * @param old whether the older secret ends
+     * @param id the id that this secret must have, or 0 for any
      */
     record EndSecret(String tenant, String key, boolean old, long id) implements ControlCommand {
         @Override
@@ -250,7 +259,11 @@ public interface ControlCommand {
         }
     }
 
-    /** A secret is encrypted with another key of the cluster now; it is the same as before. @param id of the secret */
+    /**
+     * Stores an unchanged signing secret, encrypted with another key of the cluster's secret.
+     *
+     * @param id the secret's id
+     */
     record SealSecret(String tenant, String key, long id, String sealed) implements ControlCommand {
         @Override
         public String action() {
@@ -292,7 +305,11 @@ public interface ControlCommand {
         }
     }
 
-    /** @param ifVersion refuses the change of a queue whose definition has another version; null for any */
+    /**
+     * Creates or changes a queue.
+     *
+     * @param ifVersion the version that an existing queue must have; null for any
+     */
     record PutQueue(
             String tenant,
             String group,
@@ -305,11 +322,11 @@ public interface ControlCommand {
 
         /** The names are in the log. */
         public enum Mode {
-            /** Makes the queue or changes it. */
+            /** Creates the queue, or changes it. */
             PUT,
-            /** Changes it; refused where there is none. */
+            /** Changes the queue; refused if it does not exist. */
             PATCH,
-            /** Makes it; refused where there is one that this would change. */
+            /** Creates the queue; refused if it exists with other settings. */
             CREATE
         }
 
@@ -342,7 +359,8 @@ public interface ControlCommand {
     }
 
     /**
-     * Changes nothing here: it puts the purge on record and gives it a control index; the shard is asked afterwards.
+     * Records a purge in the audit log and gives it a control index. The proposer sends the purge to the shard
+     * afterwards.
      */
     record PurgeQueue(String tenant, String group, String queue) implements ControlCommand {
         @Override
@@ -361,7 +379,11 @@ public interface ControlCommand {
         }
     }
 
-    /** Puts it on record that messages of a subscription are dropped, as {@link PurgeQueue}. @param delete or purge */
+    /**
+     * Records that a subscription is purged or deleted, like {@link PurgeQueue}.
+     *
+     * @param delete false for a purge
+     */
     record DropSubscription(String tenant, String group, String queue, String subscription, boolean delete)
             implements ControlCommand {
         @Override
@@ -380,7 +402,9 @@ public interface ControlCommand {
         }
     }
 
-    /** Puts on record what somebody did elsewhere, for example with the messages of a queue. */
+    /**
+     * Records an action in the audit log that happened outside the control state, for example to a queue's messages.
+     */
     record Note(String action, String target, String details) implements ControlCommand {
         @Override
         public boolean isAct() {
@@ -389,9 +413,9 @@ public interface ControlCommand {
     }
 
     /**
-     * Has a group go to another shard.
+     * Starts the move of a group to another shard.
      *
-     * @param shardCount number of data shards, where the control shard does not know
+     * @param shardCount the number of data shards; used only if the cluster map has none
      */
     record MoveGroup(String tenant, String group, int shard, int shardCount) implements ControlCommand {
         @Override
@@ -405,7 +429,11 @@ public interface ControlCommand {
         }
     }
 
-    /** The shard that a group was to leave said that the group stays. @param task of the move */
+    /**
+     * Cancels a move that the group's current shard has given up.
+     *
+     * @param task the id of the move's task
+     */
     record CallOffMove(long task, String tenant, String group, String reason) implements ControlCommand {
         @Override
         public String action() {
@@ -435,7 +463,7 @@ public interface ControlCommand {
         }
     }
 
-    /** Data shards confirmed these tasks. Not audited. */
+    /** Removes the tasks that data shards have confirmed. It is not audited. */
     record ConfirmTasks(List<Long> tasks) implements ControlCommand {
         @Override
         public String action() {
@@ -468,8 +496,10 @@ public interface ControlCommand {
     }
 
     /**
-     * @param options those that are named, by label, with their JSON values
-     * @param labels those that are named; null removes one
+     * The requested settings of a queue.
+     *
+     * @param options the options to set, by label, with their JSON values
+     * @param labels the labels to set; a null value removes one
      */
     record QueueSpec(String name, Map<String, Object> options, Map<String, @Nullable String> labels) {
         /** @throws IllegalArgumentException for an option or a value that this release does not know */
@@ -487,9 +517,12 @@ public interface ControlCommand {
     }
 
     /**
-     * @param hash of its secret. A generated one is used only if the name is new; a supplied one must be the key's
-     * @param seed set if the caller supplied the secret. Its hash cannot be the {@link Key#seed} then, since an
-     *     earlier key may have had the same
+     * The requested settings of an API key.
+     *
+     * @param hash the hash of its secret. A generated secret is used only if the name is new; a supplied one must match
+     *     an existing key's
+     * @param seed set if the caller supplied the secret. The hash cannot serve as the {@link Key#seed} then, because an
+     *     earlier key may have had the same secret
      */
     record KeySpec(
             String name,
@@ -515,10 +548,10 @@ public interface ControlCommand {
     }
 
     /**
-     * What makes a key a signing key.
+     * The additional settings of a signing key.
      *
-     * @param tenantId for which its secret was sealed
-     * @param sealed the secret itself, encrypted
+     * @param tenantId the tenant for which the secret was encrypted
+     * @param sealed the encrypted secret
      */
     record SigningSpec(long tenantId, String accessKeyId, String group, String sealed) {}
 }

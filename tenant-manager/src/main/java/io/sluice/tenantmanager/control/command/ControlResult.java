@@ -4,33 +4,33 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a command. */
+/** The outcome of a control command: {@link Done} or {@link Refused}. */
 public sealed interface ControlResult {
     /**
-     * It was done (or, in a preview, would be).
+     * The command was applied or, in a preview, would be.
      *
-     * @param created whether the thing that it named did not exist before
-     * @param tenant the tenant afterwards, null where it concerns none or removed it
-     * @param changes what it changed; empty when everything was as asked already
-     * @param tasks what data shards must confirm before it is in force everywhere, those of earlier commands on the
-     *     same groups included
-     * @param index control index of the command, 0 in a preview
+     * @param created whether the object that it names did not exist before
+     * @param tenant the tenant afterwards; null if the command concerns no tenant, or removed it
+     * @param changes the differences; empty if everything was already as requested
+     * @param tasks the tasks that data shards must confirm before the change is effective everywhere, including those
+     *     of earlier commands on the same groups
+     * @param index the control index of the command; 0 in a preview
      */
     record Done(boolean created, @Nullable TenantRecord tenant, List<Change> changes, List<Long> tasks, long index)
             implements ControlResult {}
 
     /**
-     * It was refused and changed nothing.
+     * The command was refused, and changed nothing.
      *
-     * @param field where in the request, or empty
-     * @param message what is wrong and what to do about it
+     * @param field the path of the offending field in the request, or empty
+     * @param message what is wrong, and the remedy
      */
     record Refused(Reason reason, String field, String message) implements ControlResult {
         public static Refused invalid(String field, String message) {
             return new Refused(Reason.INVALID, field, message);
         }
 
-        /** @param why null if nothing forbids it; then the result is null too */
+        /** Returns a refusal with this reason, or null if the reason is null. */
         public static @Nullable Refused forbidden(@Nullable String why) {
             return why == null ? null : new Refused(Reason.FORBIDDEN, "", why);
         }
@@ -48,9 +48,9 @@ public sealed interface ControlResult {
         }
     }
 
-    /** One difference; values as text, empty where there was or will be nothing. */
+    /** One difference that a command makes. The values are texts, and are empty if there is none before or after. */
     record Change(String op, String what, String from, String to) {
-        /** With the name of a group, these two say that it moves. */
+        /** This prefix or {@link #STORAGE_OF}, followed by a group's name, describes a change that moves the group. */
         public static final String SHARD_OF = "shard of group ";
 
         public static final String STORAGE_OF = "storage of group ";
@@ -74,7 +74,7 @@ public sealed interface ControlResult {
         NOT_FOUND,
         CONFLICT,
         QUOTA_EXCEEDED,
-        /** Later it may be possible. */
+        /** A retry may succeed later. */
         UNAVAILABLE
     }
 }

@@ -4,7 +4,7 @@ import io.sluice.tenantmanager.control.tenants.Encryption.WrappedKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes {@code Encryption}, except the end of a tenant. */
+/** The commands that switch encryption at rest on or off, and that store tenants' storage keys. */
 public sealed interface EncryptionCommand extends ControlCommand {
     @Override
     default int since() {
@@ -16,7 +16,7 @@ public sealed interface EncryptionCommand extends ControlCommand {
         return "cluster";
     }
 
-    /** Says whether new bodies are encrypted. */
+    /** Sets whether new message bodies are encrypted. */
     record SetEncryption(boolean enabled) implements EncryptionCommand {
         @Override
         public String action() {
@@ -24,7 +24,7 @@ public sealed interface EncryptionCommand extends ControlCommand {
         }
     }
 
-    /** Gives tenants their storage keys, or the same keys under another key of the cluster. */
+    /** Stores new storage keys, or existing ones that were wrapped with another key of the cluster's secret. */
     record WrapKeys(List<Wrapping> keys) implements EncryptionCommand {
         @Override
         public String action() {
@@ -32,6 +32,8 @@ public sealed interface EncryptionCommand extends ControlCommand {
         }
     }
 
-    /** @param before what the tenant must have, so that a deposed leader cannot replace a key that is in use */
+    /**
+     * @param before the key that the tenant must currently have, so that a deposed leader cannot replace a key in use
+     */
     record Wrapping(long tenantId, @Nullable WrappedKey before, WrappedKey after) {}
 }

@@ -11,7 +11,7 @@ public sealed interface IdentityCommand extends ControlCommand {
         return 3;
     }
 
-    /** Refused where the name is taken. */
+    /** Adds a named operator. It is refused if the name is taken. */
     record AddOperator(String name, OperatorRole role, String hash, long validMs) implements IdentityCommand {
         @Override
         public String action() {
@@ -24,7 +24,9 @@ public sealed interface IdentityCommand extends ControlCommand {
         }
     }
 
-    /** The present token stays valid for at most {@code oldValidMs}; an older one ends. */
+    /**
+     * Gives an operator a new token. The current one stays valid for at most {@code oldValidMs}, and an older one ends.
+     */
     record RotateOperator(String name, String hash, long validMs, long oldValidMs) implements IdentityCommand {
         @Override
         public String action() {
@@ -50,7 +52,11 @@ public sealed interface IdentityCommand extends ControlCommand {
         }
     }
 
-    /** Replaces the providers. @param seed random; used only if there is none yet */
+    /**
+     * Replaces the identity providers.
+     *
+     * @param seed a random {@link Identities#seed}; used only if there is none yet
+     */
     record PutProviders(Identities.Providers providers, String seed) implements IdentityCommand {
         @Override
         public String action() {
@@ -63,7 +69,11 @@ public sealed interface IdentityCommand extends ControlCommand {
         }
     }
 
-    /** Replaces what a tenant trusts. @param keepsRevoked whether the present revocations stay instead */
+    /**
+     * Replaces a tenant's issuer, authorities and login rules.
+     *
+     * @param keepsRevoked whether its current revocations stay
+     */
     record PutTrust(String tenant, ClientTrust trust, boolean keepsRevoked, String seed) implements IdentityCommand {
         @Override
         public String action() {

@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
-/** The commands that bring in an exported tenant. It is invisible between them. */
+/** The commands that import an exported tenant. The tenant is invisible to clients until {@link FinishImport}. */
 public sealed interface ImportStep extends ControlCommand {
     @Override
     default int since() {
@@ -21,10 +21,10 @@ public sealed interface ImportStep extends ControlCommand {
     }
 
     /**
-     * Gives the tenant its ids and shards, and cancels an earlier import under its name.
+     * Stages the tenant with new ids and shards, and cancels an earlier import under the same name.
      *
-     * @param tenant as it was exported
-     * @param node that reads the archive
+     * @param tenant the record from the archive
+     * @param node the node that reads the archive
      */
     record BeginImport(String target, TenantRecord tenant, String node, int shardCount) implements ImportStep {
         @Override
@@ -43,8 +43,8 @@ public sealed interface ImportStep extends ControlCommand {
     /**
      * Makes the tenant visible, once the shards have adopted its groups.
      *
-     * @param keys with secrets that are sealed for its new id
-     * @param plan made if there is none of its name
+     * @param keys its API keys, with their signing secrets encrypted for its new id
+     * @param plan created if there is no plan of that name
      * @param seed as in {@link IdentityCommand.PutTrust}
      */
     record FinishImport(String target, long tenantId, List<Key> keys, Plan plan, ClientTrust trust, String seed)
@@ -60,7 +60,10 @@ public sealed interface ImportStep extends ControlCommand {
         }
     }
 
-    /** Brings keys that do not sign, if there are too many for one entry. The other steps then leave those out. */
+    /**
+     * Adds a batch of API keys other than signing keys, which might not fit into one entry. The other steps omit those
+     * keys.
+     */
     record ImportKeys(String target, long tenantId, List<Key> keys) implements ImportStep {
         @Override
         public String action() {
@@ -73,7 +76,10 @@ public sealed interface ImportStep extends ControlCommand {
         }
     }
 
-    /** Has the shards release what has arrived. Does nothing after the import has finished. */
+    /**
+     * Cancels an import, and makes the shards release the data that has arrived. Does nothing if the import has
+     * finished.
+     */
     record CancelImport(String target, long tenantId) implements ImportStep {
         @Override
         public String action() {

@@ -7,7 +7,7 @@ import io.sluice.tenantmanager.control.tenants.KeptContents;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes the deleted queues, groups and subscriptions of a tenant. */
+/** The commands that soft-delete, undelete and erase a tenant's queues, groups and subscriptions. */
 public sealed interface KeepingCommand extends ControlCommand {
     String tenant();
 
@@ -16,7 +16,11 @@ public sealed interface KeepingCommand extends ControlCommand {
         return FormatFeature.KEPT_QUEUES.since();
     }
 
-    /** Deletes a queue or a group with a grace period. @param queue empty for the group */
+    /**
+     * Soft-deletes a queue or a group, with the grace period {@code keepMs}.
+     *
+     * @param queue empty for a group
+     */
     record RetireItem(
             String tenant,
             String group,
@@ -42,10 +46,10 @@ public sealed interface KeepingCommand extends ControlCommand {
     }
 
     /**
-     * Brings a deleted queue or group back.
+     * Undeletes a soft-deleted queue or group.
      *
-     * @param group and {@code queue}: its address from now on; {@code queue} is empty for a group
-     * @param merge whether the queue returns as a merge source; null leaves that to its name, as in format version 5
+     * @param group with {@code queue}, its address from now on; {@code queue} is empty for a group
+     * @param merge whether the queue becomes a merge source; with null its name decides, as in format version 5
      */
     record UndeleteItem(
             String tenant,
@@ -81,7 +85,7 @@ public sealed interface KeepingCommand extends ControlCommand {
     /**
      * Deletes a durable subscription with a grace period.
      *
-     * @param belowIds for each partition, the id from which on a subscription is newer than the request
+     * @param belowIds for each partition, the lowest id of a subscription that is newer than the request
      */
     record RetireSubscription(
             String tenant,
@@ -132,7 +136,7 @@ public sealed interface KeepingCommand extends ControlCommand {
         }
     }
 
-    /** Ends their grace period. The tenant may be a deleted one. */
+    /** Erases soft-deleted items permanently. The tenant may itself be soft-deleted. */
     record EraseItems(String tenant, long tenantId, List<Long> ids, String reason) implements KeepingCommand {
         @Override
         public String action() {

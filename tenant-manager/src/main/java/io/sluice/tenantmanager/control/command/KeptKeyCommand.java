@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.control.command;
 import io.sluice.protocol.FormatFeature;
 import java.util.List;
 
-/** Everything that changes the kept keys of a tenant. */
+/** The commands that revoke a tenant's API keys with a grace period, undelete them, and erase them. */
 public sealed interface KeptKeyCommand extends ControlCommand {
     String tenant();
 
@@ -25,7 +25,9 @@ public sealed interface KeptKeyCommand extends ControlCommand {
         }
     }
 
-    /** A final revocation that leaves some kept keys of that name, which its requester may not erase. */
+    /**
+     * Revokes an API key permanently, but spares the soft-deleted keys of that name that the requester may not erase.
+     */
     record RevokeSparing(String tenant, String key, boolean made, List<Long> sparedIds) implements KeptKeyCommand {
         public RevokeKey revocation() {
             return new RevokeKey(tenant, key, made);
@@ -55,7 +57,7 @@ public sealed interface KeptKeyCommand extends ControlCommand {
         }
     }
 
-    /** Ends their grace period. The tenant may be a deleted one. */
+    /** Erases soft-deleted API keys permanently. The tenant may itself be soft-deleted. */
     record EraseKeys(String tenant, long tenantId, List<Long> ids, String reason) implements KeptKeyCommand {
         @Override
         public String action() {

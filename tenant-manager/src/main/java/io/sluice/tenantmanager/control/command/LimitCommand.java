@@ -31,7 +31,7 @@ public sealed interface LimitCommand extends ControlCommand {
         }
     }
 
-    /** Removes those whose time has come. */
+    /** Removes the temporary rules that have ended. */
     record ExpireRules(String tenant) implements LimitCommand {
         @Override
         public String action() {

@@ -5,7 +5,7 @@ import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The queues that a command makes or changes. */
+/** Extracts the specifications of the queues that a command creates or changes. */
 public final class NamedQueues {
     private NamedQueues() {}
 

@@ -6,18 +6,17 @@ import io.sluice.tenantmanager.control.placement.ReplicaPlan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes which nodes and shards the cluster has, and which nodes it trusts. */
+/** The commands that change the cluster's nodes, shards and replicas, and that revoke nodes' certificates. */
 public sealed interface NodeCommand extends ControlCommand {
     /**
-     * A node begins to serve: forms the cluster if there is none yet, and gives the node its number if it has none.
+     * Registers a starting node. It forms the cluster if there is none yet, and gives the node a number if it has none.
      *
-     * @param node id of the node
-     * @param version the newest {@link io.sluice.protocol.FormatVersion} that it reads
-     * @param nodes ids of all nodes, sorted
-     * @param shardCount data shards to be made
-     * @param replicaCount nodes for each data shard
-     * @param secretIds of its secret, as {@link io.sluice.tenantmanager.api.ClusterKeys#ids}
-     * @param newSecret whether the cluster's secret was lost, and this is another one
+     * @param version the newest {@link io.sluice.protocol.FormatVersion} that the node allows
+     * @param nodes the sorted ids of all nodes
+     * @param shardCount the number of data shards of a new cluster
+     * @param replicaCount the number of replicas of each of those shards
+     * @param secretIds the {@link io.sluice.tenantmanager.api.ClusterKeys#ids} of the node's secret
+     * @param newSecret whether the cluster's secret was lost, and the node has a replacement
      */
     record EnterNode(
             String node,
@@ -39,7 +38,11 @@ public sealed interface NodeCommand extends ControlCommand {
         }
     }
 
-    /** A node joins the cluster. @param host where the other nodes reach it @param raftPort likewise */
+    /**
+     * Adds a node to the cluster.
+     *
+     * @param host with {@code raftPort}, the address at which the other nodes reach it
+     */
     record AddNode(
             String node,
             String host,
@@ -66,7 +69,11 @@ public sealed interface NodeCommand extends ControlCommand {
         }
     }
 
-    /** The cluster gets one more data shard. @param shard its number, so that a repeated request adds no other */
+    /**
+     * Adds a data shard.
+     *
+     * @param shard its number, so that a repeated request does not add another one
+     */
     record AddShard(int shard) implements NodeCommand {
         @Override
         public String action() {
@@ -79,7 +86,7 @@ public sealed interface NodeCommand extends ControlCommand {
         }
     }
 
-    /** A node leaves the cluster for good. */
+    /** Removes a node from the cluster permanently. */
     record RemoveNode(String node, @Nullable ReplicaPlan plan) implements NodeCommand {
         /** Without a plan, the machine chooses the holders. */
         public RemoveNode(String node) {
@@ -103,9 +110,9 @@ public sealed interface NodeCommand extends ControlCommand {
     }
 
     /**
-     * A log's leader says that it is held by the nodes that shall hold it.
+     * A leader's report that its log now has the members that the cluster map assigns to it.
      *
-     * @param change which change of nodes it speaks of, as its map of nodes names it
+     * @param change the {@link ClusterMap#change} to which the report refers
      */
     record SettleLog(String log, String change) implements NodeCommand {
         @Override
@@ -119,7 +126,11 @@ public sealed interface NodeCommand extends ControlCommand {
         }
     }
 
-    /** No node accepts a certificate with this key any more. @param fingerprint 64 hex digits in lower case */
+    /**
+     * Makes all nodes refuse node certificates with this public key.
+     *
+     * @param fingerprint 64 hex digits in lower case
+     */
     record RevokeCertificate(String fingerprint) implements NodeCommand {
         @Override
         public int since() {
@@ -137,7 +148,7 @@ public sealed interface NodeCommand extends ControlCommand {
         }
     }
 
-    /** Replicas and leaders move between the nodes that there are. */
+    /** Moves replicas and preferred leaders between the existing nodes. */
     record PlaceReplicas(ReplicaPlan plan) implements NodeCommand {
         @Override
         public int since() {

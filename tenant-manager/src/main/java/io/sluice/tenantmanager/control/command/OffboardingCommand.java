@@ -5,7 +5,10 @@ import io.sluice.tenantmanager.control.tenants.GraceTerms;
 import io.sluice.tenantmanager.control.tenants.TenantContents;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes {@code Offboarding}. A deleted tenant is found by its account, since names repeat. */
+/**
+ * The commands that protect, soft-delete, undelete and purge tenants. They identify a soft-deleted tenant by its
+ * account number, because names can be reused.
+ */
 public sealed interface OffboardingCommand extends ControlCommand {
     String tenant();
 
@@ -63,7 +66,11 @@ public sealed interface OffboardingCommand extends ControlCommand {
         }
     }
 
-    /** @param deletedMs tells this deletion from a later one of the same tenant */
+    /**
+     * Erases a soft-deleted tenant permanently.
+     *
+     * @param deletedMs distinguishes this deletion from a later one of the same tenant
+     */
     record PurgeTenant(
             String tenant,
             long account,

@@ -7,7 +7,7 @@ import io.sluice.tenantmanager.control.placement.ShardRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that changes the roles of shards. */
+/** The commands that change the roles of shards, and that place a tenant's groups or rebalance all groups. */
 public sealed interface PlacementCommand extends ControlCommand {
 
     @Override
@@ -16,9 +16,9 @@ public sealed interface PlacementCommand extends ControlCommand {
     }
 
     /**
-     * Gathers a tenant's groups in a shard of its own, or in shared ones.
+     * Moves a tenant's groups into a dedicated shard, or back into shared ones.
      *
-     * @param nodes that hold the dedicated shard, its leader first; empty for any
+     * @param nodes the holders of the dedicated shard, its preferred leader first; empty for any
      */
     record PlaceTenant(String tenant, boolean dedicated, List<String> nodes) implements PlacementCommand {
         @Override
@@ -45,13 +45,13 @@ public sealed interface PlacementCommand extends ControlCommand {
         }
     }
 
-    /** A group is to go from one data shard to another. */
+    /** The planned move of one group from one data shard to another. */
     record GroupTarget(String tenant, String group, int from, int to) {}
 
     /**
-     * Replaces what is left of the last rebalance.
+     * Starts a rebalance, which replaces the remaining moves of the previous one.
      *
-     * @param plan the first round for replicas; null if they stay
+     * @param plan the first round of replica moves; null if replicas stay
      */
     record Rebalance(@Nullable ReplicaPlan plan, List<GroupTarget> groups) implements PlacementCommand {
         @Override

@@ -2,7 +2,11 @@ package io.sluice.tenantmanager.control.command;
 
 import io.sluice.protocol.FormatFeature;
 
-/** A backup is complete. The state keeps the last one. @param takenMs the moment that it shows */
+/**
+ * Records a completed backup. The control state stores only the last one.
+ *
+ * @param takenMs the moment that the backup captures
+ */
 public record RecordBackup(String id, long takenMs, long bytes) implements ControlCommand {
     @Override
     public int since() {

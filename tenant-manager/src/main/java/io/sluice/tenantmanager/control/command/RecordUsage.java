@@ -3,8 +3,8 @@ package io.sluice.tenantmanager.control.command;
 import io.sluice.protocol.FormatFeature;
 
 /**
- * A block of usage records of one hour. They stay in this entry, and {@code UsageIndex} refers to it. It leaves no
- * audit record.
+ * Stores a block of usage records of one hour. The rows stay in this log entry, and {@code UsageIndex} refers to it. It
+ * leaves no audit record.
  *
  * @param rows of the tenants with ids from {@code firstTenantId} to {@code lastTenantId}, in Base64
  * @param replaces log index of the block that this one is a copy of, or 0

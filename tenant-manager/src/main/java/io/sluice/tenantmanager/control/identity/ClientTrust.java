@@ -7,11 +7,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which JWTs and certificates log in to a tenant. Immutable.
+ * One tenant's configuration for logins by JWT or client certificate. Immutable.
  *
- * @param ca PEM with the authorities of client certificates
- * @param rules the first one that matches gives the permissions
- * @param revoked each {@code CLAIM=VALUE}
+ * @param jwt the trusted issuer, or null
+ * @param ca the trusted certificate authorities in PEM, or null
+ * @param rules the login rules; the first one that matches gives the permissions
+ * @param revoked the revoked claims, each as {@code CLAIM=VALUE}
  */
 public record ClientTrust(
         @Nullable TokenIssuer jwt, @Nullable String ca, List<Rule> rules, SortedSet<String> revoked) {
@@ -24,7 +25,12 @@ public record ClientTrust(
         revoked = Collections.unmodifiableSortedSet(revoked == null ? new TreeSet<>() : new TreeSet<>(revoked));
     }
 
-    /** @param by {@link #JWT} or {@link #CERTIFICATE} @param value of the claim, with {@code *} for any characters */
+    /**
+     * Gives permissions to clients whose claim matches.
+     *
+     * @param by {@link #JWT} or {@link #CERTIFICATE}
+     * @param value the claim's value, with {@code *} for any characters
+     */
     public record Rule(String name, String by, String claim, String value, List<String> permissions) {}
 
     public ClientTrust withRevoked(SortedSet<String> replaced) {

@@ -7,10 +7,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may log in beside the admin token and the keys of tenants. Immutable.
+ * The cluster's credentials other than admin tokens and API keys: named operators, identity providers, and each
+ * tenant's trusted issuers. Immutable.
  *
- * @param trusts by tenant
- * @param seed stands in for {@link Key#seed} where clients have no key; empty until it is needed
+ * @param trusts by the tenant's name
+ * @param seed takes the place of {@link Key#seed} for clients without an API key; empty until it is needed
  */
 public record Identities(
         SortedMap<String, OperatorToken> operators,
@@ -56,7 +57,7 @@ public record Identities(
         return new Identities(operators, providers, changed, seed.isEmpty() ? firstSeed : seed);
     }
 
-    /** A later tenant of the same name must inherit no logins. */
+    /** Removes a tenant's trust and grants, so that a later tenant of the same name inherits no logins. */
     public Identities withoutTenant(String tenant) {
         SignInProvider signIn = providers.signIn();
         Providers left = signIn == null ? providers : new Providers(providers.origins(), signIn.without(tenant));

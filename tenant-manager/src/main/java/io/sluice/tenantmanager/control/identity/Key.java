@@ -5,16 +5,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's credential: a name with permissions, and one secret, or two while it is rotated. The secrets themselves
- * are not kept.
+ * A tenant's API key: a name with permissions and one secret, or two secrets while it is rotated. Secrets are stored
+ * only as hashes, except that those of a signing key are also stored encrypted.
  *
- * @param permissions as given, for example {@code publish:orders/*}
- * @param seed known to nodes only, and the same for all secrets that the key ever has: what clients hold under one of
- *     them they can resume with the next
- * @param old the one before {@code secret}, while it is valid still
- * @param signing set where clients may also sign requests with the secret
- * @param expiry set where the key is revoked by itself
- * @param device true or null: its secrets are short, and it is no part of its tenant's definition
+ * @param permissions as they were given, for example {@code publish:orders/*}
+ * @param seed a value that only nodes have, and that no rotation changes. It lets a client resume with the new secret
+ *     what it began with the old one
+ * @param old the previous secret, while it is still valid
+ * @param signing set if clients may also sign requests with the secret
+ * @param expiry set if the key is revoked automatically
+ * @param device true for a device key, otherwise null. A device key has short secrets, and is not part of its tenant's
+ *     definition
  */
 public record Key(
         String name,
@@ -27,23 +28,23 @@ public record Key(
         @Nullable Expiry expiry,
         @Nullable Boolean device) {
     /**
-     * @param afterMs since the key was made
-     * @param reason why it was made, for the tenant and the audit log; may be empty
+     * @param afterMs the key's lifetime since its creation
+     * @param reason why the key was created, for the tenant and the audit log; may be empty
      */
     public record Expiry(long afterMs, String reason) {}
 
     /**
      * @param accessKeyId names the key in a signature; no other key of the cluster has it
-     * @param group the home group: the one that is meant where a client names a queue alone
+     * @param group the home group, to which a queue name without a group refers
      */
     public record Signing(String accessKeyId, String group) {}
 
     /**
      * @param id never reused
      * @param hash SHA-256 of the secret, in hex
-     * @param endsMs machine time from which it is not valid any more; 0: as long as the key
-     * @param madeBy name of the tenant's key that was used to make it; empty for the operator
-     * @param sealed of a signing key, the secret itself, encrypted
+     * @param endsMs the machine time at which the secret becomes invalid; 0 if it lasts as long as the key
+     * @param madeBy the name of the API key that created the secret; empty if an operator did
+     * @param sealed the encrypted secret of a signing key; otherwise null
      */
     public record Secret(
             long id,
@@ -61,7 +62,7 @@ public record Key(
         }
     }
 
-    /** Machine time from which it is not valid any more. */
+    /** Returns the machine time at which the key expires, or {@link Long#MAX_VALUE}. */
     public long expiresMs() {
         return expiry == null ? Long.MAX_VALUE : createdMs + expiry.afterMs();
     }
@@ -70,7 +71,7 @@ public record Key(
         return device != null;
     }
 
-    /** Those that are valid. */
+    /** Returns the current secret, and the old one if there is one. */
     public Stream<Secret> secrets() {
         return old == null ? Stream.of(secret) : Stream.of(secret, old);
     }
@@ -88,19 +89,19 @@ public record Key(
     }
 
     /**
-     * Whether whoever had the other key knows a secret of this one. A key that has the other one's name, but was made
-     * later, is not meant.
+     * Returns whether the other key created a secret of this key, so that its user has seen that secret. A later key
+     * with the creator's name does not count.
      */
     public boolean isMadeBy(Key other) {
         return secrets().anyMatch(made -> made.madeBy().equals(other.name) && made.createdMs() >= other.createdMs);
     }
 
-    /** This key, just made, as one whose clients sign. */
+    /** Returns this new key as a signing key, with its encrypted secret. */
     public Key signedBy(Signing with, String sealed) {
         return new Key(name, permissions, createdMs, seed, secret.sealedAs(sealed), old, with, expiry, device);
     }
 
-    /** With the secret of that id, if it is there still, encrypted anew. */
+    /** Returns this key with a new encrypted form of the secret with that id, if it still has that secret. */
     public Key sealedAs(long id, String sealed) {
         return withSecrets(
                 secret.id() == id ? secret.sealedAs(sealed) : secret,

@@ -2,15 +2,17 @@ package io.sluice.tenantmanager.control.identity;
 
 import java.util.Locale;
 
-/** What an operator may do. Each role includes those before it. The names are in the log. */
+/**
+ * The role of a named operator. Each role includes the permissions of those before it. The names are stored in the log.
+ */
 public enum OperatorRole {
     /** Reads {@code /metrics}. */
     METRICS,
-    /** Reads the admin interface. */
+    /** Reads the admin API. */
     VIEWER,
-    /** Changes plans, tenants and all that they have. */
+    /** Changes plans and tenants, with their groups, queues and API keys. */
     OPERATOR,
-    /** Changes the cluster, and who its operators are. */
+    /** Changes the cluster and its operators. */
     ADMIN;
 
     public static OperatorRole of(String label) {

@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.control.identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator with a name, whose token is kept as its SHA-256 only. Immutable.
+ * A named operator with a role and a token. Only the token's SHA-256 is stored. Immutable.
  *
  * @param old the token before the last rotation
  */
@@ -13,6 +13,9 @@ public record OperatorToken(
         long createdMs,
         Secret secret,
         @Nullable Secret old) {
-    /** @param hash in hex @param endsMs machine time from which it is not valid any more */
+    /**
+     * @param hash the token's SHA-256 in hex
+     * @param endsMs the machine time at which the token becomes invalid
+     */
     public record Secret(String hash, long endsMs) {}
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The OpenID Connect provider that people sign in with. Immutable.
  *
- * @param audience of bearer tokens, accepted beside the client id
+ * @param audience an audience of bearer tokens that is accepted in addition to the client id
  * @param revoked each {@code CLAIM=VALUE}
  */
 public record SignInProvider(
@@ -31,7 +31,7 @@ public record SignInProvider(
         revoked = Collections.unmodifiableSortedSet(revoked == null ? new TreeSet<>() : new TreeSet<>(revoked));
     }
 
-    /** Gives the members of a group either the label of an {@link OperatorRole}, or permissions in a tenant. */
+    /** Gives the members of a user group either an {@link OperatorRole}, by its label, or permissions in a tenant. */
     public record Grant(
             String group,
             @Nullable String role,
@@ -47,7 +47,7 @@ public record SignInProvider(
                 grants.stream().filter(grant -> !tenant.equals(grant.tenant())).toList());
     }
 
-    /** With the grants for that tenant alone; null if it has none. */
+    /** Returns this provider with only the grants for that tenant, or null if there are none. */
     public @Nullable SignInProvider only(String tenant) {
         List<Grant> own =
                 grants.stream().filter(grant -> tenant.equals(grant.tenant())).toList();

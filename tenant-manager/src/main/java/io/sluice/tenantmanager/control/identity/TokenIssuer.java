@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.control.identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose JWTs are accepted. Without {@code jwksUrl} and {@code jwks}, OpenID Connect discovery finds the keys.
+ * An issuer whose JWTs are accepted. Without {@code jwksUrl} and {@code jwks}, OpenID Connect discovery finds its keys.
  *
  * @param jwks the public keys themselves, as JSON text
  */

@@ -4,7 +4,7 @@ package io.sluice.tenantmanager.control.limits;
  * The value of one limit.
  *
  * @param value tokens per second for a rate, the quota otherwise; -1 for unlimited
- * @param burst most tokens at once for a rate, 0 otherwise
+ * @param burst the capacity of a rate's bucket; 0 for a quota
  */
 public record Amount(long value, long burst) {
     /** Lifts a limit that the plan sets. */

@@ -1,17 +1,19 @@
 package io.sluice.tenantmanager.control.limits;
 
-/** Upper bounds of what the control shard holds; none of them can be configured, so that every replica agrees. */
+/** The fixed limits on what the control state stores. None is configurable, so that all replicas decide alike. */
 public final class Bounds {
     public static final int TENANTS = 100_000;
     public static final int PLANS = 1_000;
     public static final int KEYS_PER_TENANT = 20_000;
-    /** In its place until all nodes know device keys. */
+    /** Applies instead of {@link #KEYS_PER_TENANT} until the cluster's format version has device keys. */
     public static final int FEW_KEYS_PER_TENANT = 64;
-    /** Beside those, so that an operator who looks inside takes no room from the tenant. */
+    /**
+     * Expiring keys are counted separately, so that an operator's temporary access does not use up the tenant's keys.
+     */
     public static final int EXPIRING_KEYS_PER_TENANT = 16;
 
     public static final int DEVICE_KEYS_PER_TENANT = 100_000;
-    /** Each change of their tenant decrypts their secrets. */
+    /** This limit is low, because each change of a tenant decrypts the secrets of its signing keys. */
     public static final int SIGNING_KEYS_PER_TENANT = FEW_KEYS_PER_TENANT + EXPIRING_KEYS_PER_TENANT;
 
     public static final int GROUPS_PER_TENANT = 1_000;
@@ -21,16 +23,16 @@ public final class Bounds {
     public static final int LABELS_PER_QUEUE = 100;
     public static final int LABEL_CHARS_PER_QUEUE = 32_768;
     public static final int LABEL_CHARS_PER_TENANT = 1_000_000;
-    /** Of a queue's numbers; sums of a few do not overflow. */
+    /** The maximum of a numeric queue option, so that the sum of a few such values cannot overflow. */
     public static final long MAX_OPTION = 1_000_000_000_000_000L;
 
-    /** Groups and queues together that one command may name; ids of one command have 16 bits. */
+    /** The maximum of groups and queues together in one command. A command numbers its ids with 16 bits. */
     public static final int DEFINITIONS_PER_COMMAND = 10_000;
 
-    /** Certificates of nodes. A revocation is never forgotten. */
+    /** The maximum of revoked node certificates. A revocation is never removed. */
     public static final int REVOKED_CERTIFICATES = 10_000;
 
-    /** Of operator and nodes; those of tenants' keys come on top. */
+    /** The audit records of operators and nodes. Those of tenants' API keys are counted separately. */
     public static final int AUDIT_RECORDS = 10_000;
 
     public static final int AUDIT_RECORDS_OF_TENANTS = 10_000;

@@ -24,12 +24,12 @@ public enum LimitName {
         this.rate = rate;
     }
 
-    /** The name outsiders see. */
+    /** Returns the name that the admin API uses. */
     public String label() {
         return label;
     }
 
-    /** Whether it is an amount per second with a burst, else a quota. */
+    /** Returns whether the limit is a rate with a burst. Otherwise it is a quota. */
     public boolean isRate() {
         return rate;
     }

@@ -6,14 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of limits.
+ * A requested change of the limits of a plan or a tenant.
  *
- * @param replace limits that are not named are removed (they fall back to the plan)
+ * @param replace whether the limits that are not named are removed, and so fall back to the plan
  * @param set new values
  * @param remove limits that fall back to the plan
  * @param rejectOverRate null to leave it
  * @param resetOverRate true if {@code rejectOverRate} falls back to the plan; else null, which is not logged
- * @param rules replace a tenant's lasting rules; null to leave them
+ * @param rules replace the tenant's permanent limit rules; null to leave them
  * @param compression null to leave it, also with {@code replace}, since older clients do not know the setting
  */
 public record LimitPatch(
@@ -39,7 +39,7 @@ public record LimitPatch(
         return new LimitPatch(replace, set, remove, rejectOverRate, resetOverRate, rules, choice);
     }
 
-    /** The format version from which on all nodes can read it. */
+    /** Returns the first format version in which all nodes can read this patch. */
     public int since() {
         int ofLimits = Math.max(
                 rules == null ? 1 : LimitRule.since(rules),

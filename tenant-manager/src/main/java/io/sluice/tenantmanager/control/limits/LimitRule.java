@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit of a group, queue or key; or a limit of the tenant that is observed or temporary.
+ * A limit rule: a rate limit for one group, queue or API key, or an observed or temporary limit of the whole tenant.
  *
  * @param scope see {@link io.sluice.tenantmanager.api.LimitScopes}
- * @param observe it only reports, beside the enforced limit
- * @param untilMs when it ends, or 0; until then it hides the lasting rule
- * @param byTenant true if the tenant may change it; null for a rule of the operator
- * @param dormant true while the group, queue or key of an operator's rule does not exist; else null
+ * @param observe whether exceeding it is only reported; it then exists beside the enforced limit
+ * @param untilMs when a temporary rule ends, or 0 for a permanent one. A temporary rule overrides the permanent one
+ * @param byTenant true if the tenant may change it; null for an operator's rule
+ * @param dormant true while the group, queue or API key of an operator's rule does not exist; otherwise null
  */
 public record LimitRule(
         String scope,
@@ -38,12 +38,12 @@ public record LimitRule(
         return new LimitRule(scope, limit, amount, observe, untilMs, byTenant, value ? Boolean.TRUE : null);
     }
 
-    /** Names it for people. A tenant has one rule of a name; a lasting rule sorts before its temporary one. */
+    /** Returns the rule's name, which is unique within its tenant. A permanent rule sorts before its temporary one. */
     public String name() {
         return slot() + (isTemporary() ? " (temporary)" : "");
     }
 
-    /** The same for a lasting rule and the temporary one that hides it. */
+    /** Returns the name that a permanent rule shares with the temporary rule that overrides it. */
     public String slot() {
         return scope + " " + limit.label() + (observe ? " (observed)" : "");
     }

@@ -10,11 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits as a plan or a tenant sets them: what is not named is left to the plan, or unlimited in a plan.
+ * The limits that a plan or a tenant sets. A limit that a tenant does not set comes from its plan, and one that a plan
+ * does not set is unlimited.
  *
- * @param rejectOverRate whether a publish over a rate is rejected instead of paced; null where not set
- * @param rules of a tenant, sorted by name; null while there are none, as in the formats before them
- * @param compression whether the tenant's messages are stored compressed; null where not set
+ * @param rejectOverRate whether a publish over a rate is rejected instead of throttled; null if not set
+ * @param rules a tenant's limit rules, sorted by name; null if there are none, as in earlier format versions
+ * @param compression whether the tenant's messages are stored compressed; null if not set
  */
 public record LimitSettings(
         SortedMap<LimitName, Amount> amounts,
@@ -47,7 +48,7 @@ public record LimitSettings(
     /** The rules that admission applies beside {@link #toLimits}. */
     public List<ScopedLimit> toScopedLimits() {
         Map<String, LimitRule> shown = new TreeMap<>();
-        allRules().forEach(rule -> shown.merge(rule.slot(), rule, LimitSettings::inForce));
+        allRules().forEach(rule -> shown.merge(rule.slot(), rule, LimitSettings::effective));
         return shown.values().stream()
                 .filter(rule -> !rule.overridesTenant() && !rule.amount().unlimited())
                 .map(rule -> new ScopedLimit(
@@ -59,11 +60,11 @@ public record LimitSettings(
                 .toList();
     }
 
-    private static LimitRule inForce(LimitRule lasting, LimitRule temporary) {
+    private static LimitRule effective(LimitRule lasting, LimitRule temporary) {
         return lasting.isOfOperator() && !temporary.isOfOperator() ? lasting : temporary;
     }
 
-    /** These settings with what {@code over} sets laid on top. */
+    /** Returns these settings, overridden by those that {@code over} sets. */
     public LimitSettings with(LimitSettings over) {
         TreeMap<LimitName, Amount> merged = new TreeMap<>(amounts);
         merged.putAll(over.amounts);
@@ -94,7 +95,7 @@ public record LimitSettings(
         return amount == null ? -1 : amount.value();
     }
 
-    /** The form admission works with. */
+    /** Converts these settings into the {@link Limits} that admission applies. */
     public Limits toLimits() {
         return new Limits(
                 rateOf(LimitName.PUBLISH_MESSAGES),

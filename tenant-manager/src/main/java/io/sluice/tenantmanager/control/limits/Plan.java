@@ -10,12 +10,12 @@ public record Plan(String name, LimitSettings limits) {
     public static final String DEFAULT = "standard";
 
     private static final long MB = 1_000_000;
-    /** Clients of Amazon SQS may send 1 MiB, to which come ids and the like. */
+    /** The largest SQS message: 1 MiB, plus space for its ids and metadata. */
     private static final long LARGEST_OF_SQS = (1 << 20) + (64 << 10);
 
     /**
-     * The plans every control shard starts with; part of the machine's behaviour, so a change of them is a new machine
-     * version.
+     * Returns the plans with which every control shard starts. They are part of the machine's behaviour, so changing
+     * them needs a new format version.
      */
     public static List<Plan> predefined() {
         return List.of(
@@ -54,9 +54,7 @@ public record Plan(String name, LimitSettings limits) {
                         LimitName.UNACKED_MESSAGES, Amount.quota(100_000)));
     }
 
-    /**
-     * @param operations the burst is for all its clients coming back at once, each with many producers and consumers
-     */
+    /** @param operations its burst allows all clients to reconnect at once, each with many producers and consumers */
     private static LimitSettings plan(Amount operations, Map<LimitName, Amount> others) {
         TreeMap<LimitName, Amount> amounts = new TreeMap<>(others);
         amounts.put(LimitName.OPERATIONS, operations);

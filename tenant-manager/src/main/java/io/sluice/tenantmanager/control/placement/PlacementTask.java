@@ -6,12 +6,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of one tenant that move to other shards, one at a time. Immutable.
+ * The remaining moves of one tenant's groups to other shards, which run one at a time. Immutable.
  *
- * @param targets the shard for each group that has not arrived, by name
- * @param failureCount moves in a row that were called off
- * @param failure why the last of them was, or empty
- * @param rebalance true if it is a part of a rebalance, else null
+ * @param targets the target shard of each group that has not arrived, by the group's name
+ * @param failureCount the number of consecutive moves that were cancelled
+ * @param failure the reason for the last cancellation, or empty
+ * @param rebalance true if the task is part of a rebalance, otherwise null
  */
 public record PlacementTask(
         SortedMap<String, Integer> targets,
@@ -20,7 +20,7 @@ public record PlacementTask(
         String failure,
         @Nullable Boolean rebalance) {
 
-    /** Each attempt may copy the whole group, so a lasting obstacle must end them. */
+    /** The task stalls after this many failures, because each attempt may copy the whole group. */
     public static final int MAX_FAILURES = 5;
 
     public PlacementTask {
@@ -28,16 +28,16 @@ public record PlacementTask(
     }
 
     public static PlacementTask of(SortedMap<String, Integer> targets, long sinceMs) {
-        return new PlacementTask(targets, sinceMs, 0, "", null);
+        return new PlacementTask(targets, sinceMs, /* failureCount= */ 0, /* failure= */ "", null);
     }
 
     public boolean rebalances() {
         return rebalance != null;
     }
 
-    /** After some groups have arrived. */
+    /** Returns the task with only these targets, after other groups have arrived. It resets the failures. */
     public PlacementTask reducedTo(SortedMap<String, Integer> left) {
-        return new PlacementTask(left, sinceMs, 0, "", rebalance);
+        return new PlacementTask(left, sinceMs, /* failureCount= */ 0, /* failure= */ "", rebalance);
     }
 
     public PlacementTask failed(String why) {
@@ -49,12 +49,12 @@ public record PlacementTask(
         return failureCount >= MAX_FAILURES;
     }
 
-    /** Where the next group goes. */
+    /** Returns the target shard of the next group. */
     public int nextShard() {
         return targets.values().iterator().next();
     }
 
-    /** What is left, for people. */
+    /** Describes the remaining moves for the operator. */
     public String describe() {
         String left = "place group " + targets.firstKey() + " in shard " + nextShard()
                 + (targets.size() == 1 ? "" : ", then " + (targets.size() - 1) + " more");

@@ -27,7 +27,7 @@ public record Placements(SortedMap<Integer, Assignment> shards, SortedMap<String
      * What a shard is used for.
      *
      * @param tenant empty unless it is dedicated
-     * @param pinned whether the operator named its nodes
+     * @param pinned whether the operator chose the shard's nodes, so that its replicas never move automatically
      */
     public record Assignment(ShardRole role, String tenant, boolean pinned) {
 
@@ -60,7 +60,7 @@ public record Placements(SortedMap<Integer, Assignment> shards, SortedMap<String
                 .toList();
     }
 
-    /** A copy of the shards that the tenant's groups have yet to reach, by group. */
+    /** Returns a copy of the target shards of the tenant's groups that have yet to move, by group. */
     public SortedMap<String, Integer> targets(String tenant) {
         PlacementTask task = tasks.get(tenant);
         return task == null ? new TreeMap<>() : new TreeMap<>(task.targets());
@@ -72,7 +72,7 @@ public record Placements(SortedMap<Integer, Assignment> shards, SortedMap<String
         return new Placements(changed, tasks);
     }
 
-    /** A task without targets ends. */
+    /** Sets a tenant's task. A task without targets is removed. */
     public Placements with(String tenant, PlacementTask task) {
         SortedMap<String, PlacementTask> changed = new TreeMap<>(tasks);
         changed.compute(tenant, (key, old) -> task.targets().isEmpty() ? null : task);

@@ -5,16 +5,16 @@ import io.sluice.tenantmanager.api.Zones;
 import java.util.List;
 
 /**
- * One round of changes to the members of the logs. The control log records it whole, so a replay never depends on how
- * plans are made. Immutable.
+ * One round of changes to the members of the logs. The control log stores the whole plan, so a replay never depends on
+ * the planner. Immutable.
  *
- * @param basis {@link #basisOf} the state for which it was made
- * @param holders of each data shard, its preferred leader first
- * @param voters of the control shard
- * @param more whether another round is to follow
+ * @param basis the {@link #basisOf} the state for which it was planned
+ * @param holders the nodes of each data shard, its preferred leader first
+ * @param voters the voting members of the control shard
+ * @param more whether another round must follow
  */
 public record ReplicaPlan(String basis, List<List<String>> holders, List<String> voters, Zones zones, boolean more) {
-    /** Differs between two states for which the same plan might not be valid. */
+    /** Returns a fingerprint of the state on which a plan depends. A plan with another basis is outdated. */
     public static String basisOf(ClusterMap map, Placements placements) {
         return map.change() + " " + map.replicas().size() + " "
                 + placements.shards().keySet().stream()
@@ -24,7 +24,11 @@ public record ReplicaPlan(String basis, List<List<String>> holders, List<String>
                         .toList();
     }
 
-    /** @param map with the node that comes or leaves, if there is one */
+    /**
+     * Returns the map after this plan.
+     *
+     * @param map already includes the node that is added or is leaving, if there is one
+     */
     public ClusterMap applyTo(ClusterMap map) {
         return map.planned(holders, voters, zones, more);
     }

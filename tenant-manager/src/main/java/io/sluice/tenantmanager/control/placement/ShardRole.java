@@ -2,15 +2,15 @@ package io.sluice.tenantmanager.control.placement;
 
 import java.util.Locale;
 
-/** Which new groups a data shard takes. The names are in the log. */
+/** The role of a data shard, which decides which new groups it gets. The names are stored in the log. */
 public enum ShardRole {
-    /** Those of any tenant. */
+    /** Gets the groups of any tenant. */
     GENERAL,
-    /** Those with streams, so that long-lived and short-lived messages do not share segments. */
+    /** Gets the groups with streams, so that long-lived and short-lived messages do not share segments. */
     KEEP,
-    /** Those of one tenant. */
+    /** Gets the groups of one tenant. */
     DEDICATED,
-    /** None. It is the first choice for the next dedicated shard. */
+    /** Gets no groups. It is the first choice for the next dedicated shard. */
     SPARE;
 
     public String label() {

@@ -8,13 +8,14 @@ import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something a data shard still has to be told; it stays in the control state until the shard confirmed it, so a new
- * leader goes on with it.
+ * A change that the control shard's leader has yet to send to a data shard. It stays in the control state until the
+ * shard confirms it, so a new leader continues with it.
  *
- * @param id order of tasks, never reused
- * @param controlIndex log index of the command that asked for it; shards ignore what is older than what they hold
- * @param queueId 0 where it concerns the group
- * @param toShard where a MOVE_GROUP goes; 0 for others
+ * @param id orders the tasks; never reused
+ * @param controlIndex the index of the command that created the task. A shard ignores a definition that is older than
+ *     its own
+ * @param queueId 0 if the task concerns the whole group
+ * @param toShard the target of a MOVE_GROUP; 0 for other kinds
  * @param subscription only for KEEP_SUBSCRIPTION
  * @param mergesInto as in the queue's record
  */
@@ -43,15 +44,15 @@ public record ShardTask(
         DEFINE_QUEUE,
         DELETE_QUEUE,
         DELETE_GROUP,
-        /** Has the group go to another shard; its control index is the id of the move. */
+        /** Moves the group to another shard. The task's control index is the id of the move. */
         MOVE_GROUP,
-        /** Lets what is left in the old shard go, once the group is in the new one. */
+        /** Releases the group's data in the old shard, once the group is in the new one. */
         LEAVE_GROUP,
-        /** Lets what arrived in the new shard go, once the move was called off. */
+        /** Releases the data that has arrived in the new shard, after the move was cancelled. */
         FORGET_IMPORT,
         /** Removes a group of a cancelled import, adopted or not. */
         DROP_IMPORT,
-        /** Takes a deleted queue or group out of service for its grace period. */
+        /** Takes a soft-deleted queue or group out of service for its grace period. */
         KEEP_DELETED,
         /** Deletes a subscription with a grace period, undeletes or erases it. */
         KEEP_SUBSCRIPTION
@@ -62,12 +63,12 @@ public record ShardTask(
         return kind == Kind.MOVE_GROUP || kind == Kind.LEAVE_GROUP || kind == Kind.FORGET_IMPORT;
     }
 
-    /** The same, to be done by another shard. */
+    /** Returns the same task for another shard. */
     public ShardTask inShard(int other) {
         return with(id, kind, other, toShard, subscription);
     }
 
-    /** What follows from it when a move ended. */
+    /** Returns the task that cleans up after this move has ended. */
     public ShardTask then(long newId, Kind newKind, int inShard) {
         return with(newId, newKind, inShard, 0, null);
     }
@@ -98,7 +99,7 @@ public record ShardTask(
                 mergesInto);
     }
 
-    /** What it is about, for people. */
+    /** Describes the task for the operator. */
     public String describe() {
         String what = kind.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
         return what + " " + group + (queue.isEmpty() ? "" : "/" + queue)

@@ -13,22 +13,28 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How a queue changes its form. */
+/**
+ * Adapts a queue's options when its queue type changes, and checks whether that change is allowed. The option
+ * {@code form} names the queue type.
+ */
 public final class FormRules {
 
-    /** Acks do not shrink a stream. */
+    /** The default {@code maxMessages} of a stream, which needs one because acks remove no messages. */
     public static final long STREAM_MESSAGES = 5_000_000;
 
-    /** Each key takes heap, and acks remove none. */
+    /** The default {@code maxMessages} of a state queue. Each message key takes heap, and acks remove none. */
     private static final long STATE_KEYS = 1_000_000;
 
     private FormRules() {}
 
-    /** The options of a queue after a request. With another form, those that the request leaves out are adapted. */
+    /**
+     * Returns a queue's options after a request. If the queue type changes, the options that the request omits are
+     * adapted.
+     */
     public static QueueOptions changed(QueueOptions before, Map<String, Object> request) {
         GroupForm from = before.get(QueueOption.FORM);
         GroupForm to = before.with(request).get(QueueOption.FORM);
-        QueueOptions after = forCompaction(from == to ? before : adapted(withoutDefaultBound(before), to), request)
+        QueueOptions after = forCompaction(from == to ? before : adapted(withoutDefaultLimit(before), to), request)
                 .with(request);
         // Consumers of a work queue name no subscription. Without a default, each would get every message.
         boolean needsDefault = from == GroupForm.WORK
@@ -37,20 +43,23 @@ public final class FormRules {
         return needsDefault ? after.with(QueueOption.DEFAULT_SUBSCRIPTION, "default") : after;
     }
 
-    /** A request that switches compaction on ends the default bound, which would drop the last values of keys. */
+    /**
+     * Removes the default {@code maxMessages} if the request switches compaction on, because it would drop the last
+     * values of message keys.
+     */
     static QueueOptions forCompaction(QueueOptions options, Map<String, Object> request) {
         boolean asked = String.valueOf(request.get(QueueOption.COMPACT.label())).equals("true");
-        return asked && !options.get(QueueOption.COMPACT) ? withoutDefaultBound(options) : options;
+        return asked && !options.get(QueueOption.COMPACT) ? withoutDefaultLimit(options) : options;
     }
 
-    /** The default {@code maxMessages} of a stream or a state queue ends with that form. */
-    private static QueueOptions withoutDefaultBound(QueueOptions options) {
+    /** Removes {@code maxMessages} if it has the default value of a stream or state queue. */
+    private static QueueOptions withoutDefaultLimit(QueueOptions options) {
         long standard =
                 adapted(QueueOptions.DEFAULT, options.get(QueueOption.FORM)).get(QueueOption.MAX_MESSAGES);
         return options.get(QueueOption.MAX_MESSAGES) == standard ? options.with(QueueOption.MAX_MESSAGES, 0L) : options;
     }
 
-    /** The options that come closest to these in another form. */
+    /** Returns the options of another queue type that come closest to these. */
     static QueueOptions adapted(QueueOptions before, GroupForm to) {
         QueueOptions options = before.with(QueueOption.FORM, to)
                 .with(QueueOption.COMPACT, false)
@@ -82,7 +91,12 @@ public final class FormRules {
                 : options;
     }
 
-    /** @param before the queue as it was, null for a new one @param version the format in force in the cluster */
+    /**
+     * Refuses a change of the queue type that is not possible.
+     *
+     * @param before the queue before the change; null for a new one
+     * @param version the cluster's format version
+     */
     public static @Nullable Refused checkChange(
             GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, int version, String field) {
         if (before == null || before.form() == queue.form()) {

@@ -7,8 +7,9 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a queue may order by a header. A stored message has one hash for its order, from when it was published. So all
- * messages of a queue must have it from the same field.
+ * Validates the option {@code orderBy}, which orders a queue by a header. A stored message has one ordering hash,
+ * computed when it was published. So the option cannot change, and a dead-letter queue that orders must use the same
+ * field as its sources.
  */
 final class OrderRules {
     private OrderRules() {}

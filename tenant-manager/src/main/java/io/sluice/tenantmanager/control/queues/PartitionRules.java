@@ -12,7 +12,7 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How many partitions a queue may have, and when it may get more. */
+/** Validates the number of a queue's partitions, and changes of that number. */
 public final class PartitionRules {
     private PartitionRules() {}
 
@@ -36,7 +36,7 @@ public final class PartitionRules {
         return refused;
     }
 
-    /** Refuses what partitions can do only in a later format version. */
+    /** Refuses the uses of partitions that need a later format version. */
     public static @Nullable Refused checkVersion(
             GroupRecord group, QueueRecord queue, @Nullable QueueRecord before, int version, String field) {
         boolean topicGrows = before != null

@@ -11,8 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dead letter stays in its partition, and a temporary queue has none. So a group whose queues with partitions use the
- * default dead-letter queue has a definition of it, with as many partitions.
+ * Decides when a group needs a definition of its default dead-letter queue, which is otherwise a temporary queue.
+ *
+ * <p>A dead letter stays in its partition, and a temporary queue has no partitions. So if a queue with partitions uses
+ * the default dead-letter queue, the group defines that queue with at least as many partitions.
  */
 public final class PoisonRules {
     private static final String NAME = QueueOption.DEFAULT_DEAD_LETTER_QUEUE;
@@ -27,7 +29,10 @@ public final class PoisonRules {
                 && !queue.name().equals(NAME);
     }
 
-    /** What makes or grows that queue; null if the group has what it needs. */
+    /**
+     * Returns the specification that creates the default dead-letter queue or adds partitions to it; null if the group
+     * needs neither.
+     */
     public static @Nullable QueueSpec missing(GroupRecord group) {
         int needed = group.queues().values().stream()
                 .filter(PoisonRules::needsDefinition)

@@ -25,9 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a queue's options are if they are not given, and which of them go together. */
+/** Provides the default options of a new queue, and validates a queue's options and labels. */
 public final class QueueRules {
-    /** A topic that nobody reads must not fill the disk. */
+    /** The default TTL of a topic, so that an unread topic does not fill the disk. */
     private static final long TOPIC_TTL_MS = 7 * 86_400_000L;
 
     private QueueRules() {}
@@ -38,7 +38,10 @@ public final class QueueRules {
         return specs.stream().map(spec -> spec.options().get(label)).collect(Collectors.toSet());
     }
 
-    /** Of a new queue. It has its group's form, unless others send their dead letters there. */
+    /**
+     * Returns the defaults of a new queue. It gets its group's queue type, except that a dead-letter queue is a work
+     * queue.
+     */
     public static QueueOptions defaults(GroupRecord group, QueueSpec spec, Set<Object> deadLetterQueues) {
         Object form = spec.options().get(QueueOption.FORM.label());
         GroupForm inherited = deadLetterQueues.contains(spec.name()) ? GroupForm.WORK : group.form();
@@ -57,7 +60,9 @@ public final class QueueRules {
                 : QueueOptions.DEFAULT;
     }
 
-    /** Labels are kept in memory by each node, so a tenant has a bound for all of them. */
+    /**
+     * Checks the limits on labels. Every node has all labels in memory, so there is also a limit for the whole tenant.
+     */
     public static @Nullable Refused checkLabels(TenantRecord tenant, GroupRecord group, String field) {
         for (QueueRecord queue : group.queues().values()) {
             if (queue.labels().size() > Bounds.LABELS_PER_QUEUE || queue.labelChars() > Bounds.LABEL_CHARS_PER_QUEUE) {
@@ -132,7 +137,7 @@ public final class QueueRules {
                     "fairBy of queue " + name + " must be 'key' or 'header:NAME', is '" + fairBy + "'");
         }
         for (OptionRules.Misfit misfit : OptionRules.check(options, name)) {
-            // Those of exchanges that do not name the queue come with the dead letters.
+            // Other problems of a dead-letter exchange are reported by checkDeadLetters, which adds the queue's name.
             if (misfit.field() != QueueOption.DEAD_LETTER_EXCHANGE || misfit.namesQueue()) {
                 return Refused.invalid(field + misfit.field(), misfit.text());
             }

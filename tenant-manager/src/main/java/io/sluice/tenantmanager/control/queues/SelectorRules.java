@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which selectors the declared subscriptions of a queue may have. */
+/** Validates the selectors of a queue's declared subscriptions. */
 final class SelectorRules {
     /** The value of an option has a length of 16 bits in a shard's log. */
     private static final int MAX_BYTES = 60_000;

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one command is going to change, gathered while it is decided; nothing is altered before the whole command was
- * found good.
+ * Collects the changes of one control command while the rules decide it. The control state is changed only by
+ * {@link #commit}, after the whole command was accepted. A preview or a refusal discards the change set.
  */
 public final class ChangeSet {
     private final ControlState state;
@@ -47,7 +47,7 @@ public final class ChangeSet {
     private int placed;
     boolean created;
 
-    /** Whether only the bounds of every tenant hold, and not its quotas. */
+    /** Whether the tenant's quotas are ignored, so that only the fixed limits of every tenant apply. */
     boolean beyondQuotas;
 
     /** The offers that a preview treats as removed, as {@code GROUP/QUEUE/READER}, and such links by their names. */
@@ -68,11 +68,11 @@ public final class ChangeSet {
     Encryption encryption;
     List<String> revokedCertificates;
 
-    /** If it is set, deleted groups and queues are kept in their shards, and noted here. */
+    /** If not null, deleted groups and queues are only soft-deleted, and are collected here. */
     @Nullable
     List<GroupRecord> keptParts;
 
-    /** The ids of the deleted queues and groups that return or are erased. */
+    /** The ids of the soft-deleted items that this command undeletes or erases. */
     final Set<Long> endedItems = new LinkedHashSet<>();
 
     final List<Consumer<Offboarding>> offboarding = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class ChangeSet {
     /** Audit records for another tenant that the command concerns. */
     public final List<ControlCommand.Note> notices = new ArrayList<>();
 
-    /** Changes of the audit log, which run once it has the command's own record. */
+    /** Changes of the audit log that run after the command's own record was added. */
     public final List<Runnable> afterAudit = new ArrayList<>();
 
     public final Set<Long> droppedTasks = new LinkedHashSet<>();
@@ -102,7 +102,10 @@ public final class ChangeSet {
         this.revokedCertificates = state.revokedCertificates();
     }
 
-    /** For tasks that follow from the entry that was just applied. Their ids come after those of its own tasks. */
+    /**
+     * Creates a change set for tasks that follow from the entry that was just applied. Their ids come after those of
+     * the entry's own tasks.
+     */
     static ChangeSet afterEntry(ControlState state) {
         ChangeSet next = new ChangeSet(state, state.lastIndex(), state.timeMs(), "");
         long lastId = state.tasks().isEmpty() ? 0 : state.tasks().lastKey();
@@ -126,12 +129,12 @@ public final class ChangeSet {
         return timeMs;
     }
 
-    /** Name of the tenant's key that the change was asked for with; empty for the operator. */
+    /** Returns the name of the API key that requested the change, or an empty string for an operator. */
     String key() {
         return who.startsWith(AuditRecord.KEY) ? who.substring(AuditRecord.KEY.length()) : "";
     }
 
-    /** Whether an operator undeletes, which no quota refuses. */
+    /** Returns whether the command is an operator's undelete, which is exempt from quotas. */
     public boolean passesQuotas(ControlCommand command) {
         return command instanceof KeepingCommand.UndeleteItem
                 && key().isEmpty()
@@ -144,7 +147,7 @@ public final class ChangeSet {
         return QueueSurvey.isMergeName(name) && state.has(FormatFeature.QUEUE_ROLES) ? "" : null;
     }
 
-    /** An id that nothing ever had: the command's index and a number within the command. */
+    /** Returns a new, unique id: the command's index, followed by a 16-bit counter. */
     long nextId() {
         if (ordinal > 0xFFFF) {
             throw new IllegalStateException("more than 65,536 ids in one command");
@@ -152,13 +155,13 @@ public final class ChangeSet {
         return index << 16 | ordinal++;
     }
 
-    /** Tenants go round the shards in turn. */
+    /** Returns the next shard in round-robin order. */
     int nextShard(int shardCount) {
         return Math.floorMod(state.counters().placed() + placed++, Math.max(1, shardCount));
     }
 
     void defineGroup(TenantRecord owner, GroupRecord group) {
-        task(ShardTask.Kind.DEFINE_GROUP, owner, group, null, 0);
+        task(ShardTask.Kind.DEFINE_GROUP, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0);
     }
 
     void defineQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
@@ -167,7 +170,7 @@ public final class ChangeSet {
         task(ShardTask.Kind.DEFINE_QUEUE, owner, group, queue, target == null ? 0 : target.id());
     }
 
-    /** Queues without a dead-letter queue come first, so that the others find theirs. */
+    /** Adds tasks that define queues. Those without a dead-letter queue come first, so that the others find theirs. */
     void defineQueues(TenantRecord owner, GroupRecord group, List<QueueRecord> queues) {
         queues.stream()
                 .sorted(Comparator.comparing(queue -> !queue.deadLetterQueue().isEmpty()))
@@ -182,7 +185,7 @@ public final class ChangeSet {
         }
         state.offboarding().items().subscriptionsOf(queue.id()).forEach(item -> KeepingRules.end(this, item));
         dropTasks(group.id(), queue.id());
-        task(ShardTask.Kind.DELETE_QUEUE, owner, group, queue, 0);
+        task(ShardTask.Kind.DELETE_QUEUE, owner, group, queue, /* deadLetterQueueId= */ 0);
     }
 
     void deleteGroup(TenantRecord owner, GroupRecord group) {
@@ -193,20 +196,20 @@ public final class ChangeSet {
         }
         KeepingRules.queuesIn(this, owner, group).forEach(item -> KeepingRules.end(this, item));
         dropTasks(group.id(), -1);
-        task(ShardTask.Kind.DELETE_GROUP, owner, group, null, 0);
+        task(ShardTask.Kind.DELETE_GROUP, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0);
     }
 
     void keepDeleted(TenantRecord owner, GroupRecord group, @Nullable QueueRecord queue) {
-        task(ShardTask.Kind.KEEP_DELETED, owner, group, queue, 0);
+        task(ShardTask.Kind.KEEP_DELETED, owner, group, queue, /* deadLetterQueueId= */ 0);
     }
 
     void keepSubscription(
             TenantRecord owner, GroupRecord group, QueueRecord queue, SoftDeleteSubscriptionCommand command) {
-        task(ShardTask.Kind.KEEP_SUBSCRIPTION, owner, group, queue, 0);
+        task(ShardTask.Kind.KEEP_SUBSCRIPTION, owner, group, queue, /* deadLetterQueueId= */ 0);
         tasks.add(tasks.remove(tasks.size() - 1).with(command));
     }
 
-    /** What is gone need not be defined any more; {@code queueId} -1 for all of the group. */
+    /** Drops the open tasks of a deleted queue, or of a whole group if {@code queueId} is -1. */
     private void dropTasks(long groupId, long queueId) {
         for (ShardTask task : state.tasks().values()) {
             if (task.groupId() == groupId && (queueId < 0 || task.queueId() == queueId)) {
@@ -216,14 +219,14 @@ public final class ChangeSet {
     }
 
     void dropImport(TenantRecord owner, GroupRecord group) {
-        task(ShardTask.Kind.DROP_IMPORT, owner, group, null, 0);
+        task(ShardTask.Kind.DROP_IMPORT, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0);
     }
 
     void moveGroup(TenantRecord owner, GroupRecord group, int toShard) {
         if (ShardNumbers.isMemoryShard(toShard)) {
             KeepingRules.beforeMoveToMemory(this, owner, group);
         }
-        task(ShardTask.Kind.MOVE_GROUP, owner, group, null, 0, toShard);
+        task(ShardTask.Kind.MOVE_GROUP, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0, toShard);
     }
 
     private void task(
@@ -232,7 +235,7 @@ public final class ChangeSet {
             GroupRecord group,
             @Nullable QueueRecord queue,
             long deadLetterQueueId) {
-        task(kind, owner, group, queue, deadLetterQueueId, 0);
+        task(kind, owner, group, queue, deadLetterQueueId, /* toShard= */ 0);
     }
 
     private void task(
@@ -263,7 +266,7 @@ public final class ChangeSet {
                 queue == null ? null : queue.mergesInto()));
     }
 
-    /** Performs what was gathered. */
+    /** Applies the collected changes to the control state. */
     public void commit() {
         offboarding.forEach(change -> change.accept(state.offboarding()));
         if (removed != null) {

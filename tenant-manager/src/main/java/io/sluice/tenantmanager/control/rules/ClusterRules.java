@@ -10,12 +10,12 @@ import io.sluice.tenantmanager.control.command.NodeCommand;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How the cluster is formed and nodes get their numbers. */
+/** Decides the command that registers a starting node, and refuses commands that need a newer format version. */
 public final class ClusterRules {
     private ClusterRules() {}
 
     /**
-     * Refuses what some node could not read in the control log.
+     * Refuses a command that some node could not read from the control log.
      *
      * @param since the {@link FormatVersion} that a node must know for it
      */
@@ -34,16 +34,16 @@ public final class ClusterRules {
                         + FormatVersion.REMEDY);
     }
 
-    /** The first one forms the cluster as its sender sees it; all later ones find it formed. */
+    /** Registers a node. The first such command forms the cluster with its sender's nodes and shards. */
     public static @Nullable Refused enter(ChangeSet pending, NodeCommand.EnterNode enter) {
         ClusterMap before = pending.state().cluster();
         ClusterMap after = before;
         if (!before.isFormed()) {
-            boolean senseless = enter.nodes().isEmpty()
+            boolean invalid = enter.nodes().isEmpty()
                     || enter.shardCount() < 1
                     || enter.shardCount() > LogSettings.MAX_SHARDS
                     || enter.replicaCount() < 1;
-            if (senseless) {
+            if (invalid) {
                 return Refused.invalid("nodes", "a cluster has nodes, and 1 to " + LogSettings.MAX_SHARDS + " shards");
             }
             after = before.formed(enter.nodes(), enter.shardCount(), enter.replicaCount());

@@ -14,16 +14,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What follows when data shards confirmed tasks: groups and queues become visible to clients, groups that moved are
- * found where they are.
+ * Applies the data shards' confirmations of tasks. Defined groups and queues become visible to clients, and moved
+ * groups get their new shard.
  */
 public final class Confirmations {
     private Confirmations() {}
 
-    /** @param tenants that look different now @param newTasks that follow */
+    /**
+     * @param tenants the names of the tenants that have changed
+     * @param newTasks the ids of the follow-up tasks
+     */
     public record Outcome(List<String> tenants, List<Long> newTasks) {}
 
-    /** Settles the tasks. */
+    /** Applies the results of the tasks, and removes them. */
     public static Outcome apply(ControlState state, List<Long> taskIds) {
         Map<Long, Set<Long>> readyByGroup = new LinkedHashMap<>();
         Map<Long, ShardTask> sample = new LinkedHashMap<>();
@@ -62,7 +65,7 @@ public final class Confirmations {
         return new Outcome(List.copyOf(touched), List.copyOf(newTasks));
     }
 
-    /** Id 0 stands for the group itself. */
+    /** Marks the queues with these ids as ready. The id 0 stands for the group itself. */
     private static GroupRecord ready(GroupRecord group, Set<Long> ids) {
         TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
         queues.replaceAll((name, queue) -> ids.contains(queue.id()) ? queue.asReady() : queue);

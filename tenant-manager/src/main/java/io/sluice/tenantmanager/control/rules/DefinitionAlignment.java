@@ -24,8 +24,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Replaces the open tasks by those that make the data shards agree with control, whichever is ahead. It follows
- * {@code MembershipReset}, whose index is above all that the shards have seen. <em>Confined to:</em> one thread.
+ * Makes the control state and the data shards agree after a recovery, in which either may have lost the end of its log.
+ * It replaces the open tasks by tasks that define what the shards lack, and that delete what the control state lacks.
+ *
+ * <p>It runs after {@code MembershipReset}, which raises the log index above all that the shards have seen.
+ * <em>Confined to:</em> one thread.
  */
 public final class DefinitionAlignment {
     private final ControlState state;
@@ -37,7 +40,10 @@ public final class DefinitionAlignment {
         this.state = state;
     }
 
-    /** Returns what is lost by it, for people. */
+    /**
+     * Aligns the state with the groups that the surviving logs contain. Returns a description of each loss, for the
+     * operator.
+     */
     public static List<String> align(ControlState state, List<SurvivingGroup> found) {
         DefinitionAlignment alignment = new DefinitionAlignment(state);
         found.forEach(group -> alignment.unclaimed.put(group.groupId(), group));
@@ -68,12 +74,15 @@ public final class DefinitionAlignment {
         SortedMap<String, GroupRecord> groups = new TreeMap<>(tenant.groups());
         groups.replaceAll((name, group) -> {
             SurvivingGroup found = unclaimed.remove(group.id());
-            return found == null ? makeAgain(tenant, group) : align(tenant, group.inShard(found.shard()), found);
+            return found == null ? recreate(tenant, group) : align(tenant, group.inShard(found.shard()), found);
         });
         return tenant.withGroups(groups, tenant.changedMs());
     }
 
-    /** A subscription that only a shard has kept returns: its undeletion may have been on its way. */
+    /**
+     * Aligns soft-deleted subscriptions. One that is soft-deleted only in a shard is undeleted, because its undelete
+     * may have been in flight.
+     */
     private void alignSubscriptions(TenantRecord tenant) {
         DeletedItems items = state.offboarding().items();
         Set<Long> found = new TreeSet<>();
@@ -82,13 +91,13 @@ public final class DefinitionAlignment {
                 .filter(item -> !item.isSubscription())
                 .forEach(item -> groups.addAll(item.parts()));
         for (GroupRecord group : groups) {
-            SurvivingGroup held = unclaimed.get(group.id());
+            SurvivingGroup surviving = unclaimed.get(group.id());
             for (QueueRecord queue : group.queues().values()) {
                 SurvivingGroup.Defined defined =
-                        held == null ? null : held.queues().get(queue.id());
-                if (held != null && defined != null) {
+                        surviving == null ? null : surviving.queues().get(queue.id());
+                if (surviving != null && defined != null) {
                     found.addAll(defined.keptSubscriptions().keySet());
-                    bringBackUnknown(tenant, new QueuePart(group.inShard(held.shard()), queue), defined);
+                    undeleteUnknown(tenant, new QueuePart(group.inShard(surviving.shard()), queue), defined);
                 }
             }
         }
@@ -101,20 +110,23 @@ public final class DefinitionAlignment {
         }
     }
 
-    private void bringBackUnknown(TenantRecord tenant, QueuePart part, SurvivingGroup.Defined defined) {
+    private void undeleteUnknown(TenantRecord tenant, QueuePart part, SurvivingGroup.Defined defined) {
         defined.keptSubscriptions().forEach((id, name) -> {
             if (!state.offboarding().items().of(tenant.id()).containsKey(id)) {
                 losses.add("the deletion of subscription '" + name + "' of queue " + tenant.name() + "/"
                         + part.address() + " is not on record: it is undeleted");
                 ChangeSet pending = next();
-                var as = new DurablePage.Durable(name, "", "", 0, false);
+                var as = new DurablePage.Durable(name, /* filter= */ "", /* where= */ "", /* expireAfterMs= */ 0, /* paused= */ false);
                 SubscriptionKeeping.tell(pending, tenant, part, SoftDeleteSubscriptionCommand.Step.UNDELETE, id, as);
                 pending.commit();
             }
         });
     }
 
-    /** A deleted queue comes before its group, which was deleted later. The shards are told of the deletion again. */
+    /**
+     * Repeats a soft deletion in the shards, or drops the item if they lack a part. A queue is aligned before its
+     * group, which was deleted later.
+     */
     private void align(TenantRecord tenant, DeletedItem item) {
         List<GroupRecord> parts = new ArrayList<>();
         for (GroupRecord part : item.parts()) {
@@ -142,8 +154,11 @@ public final class DefinitionAlignment {
         state.offboarding().items().put(item.with(parts));
     }
 
-    /** Under a new id, since the shard may have deleted the old one or sent it away. */
-    private GroupRecord makeAgain(TenantRecord tenant, GroupRecord group) {
+    /**
+     * Recreates a group that no shard has. A group on disk gets a new id, because the shard may have deleted or moved
+     * the old one.
+     */
+    private GroupRecord recreate(TenantRecord tenant, GroupRecord group) {
         if (ShardNumbers.isMemoryShard(group.shard())) {
             // A deleted tenant has no groups in memory.
             return state.offboarding().kept().containsKey(tenant.id()) ? group : define(tenant, group);
@@ -151,7 +166,7 @@ public final class DefinitionAlignment {
         losses.add("group " + tenant.name() + "/" + group.name() + " is in no surviving log: it starts empty");
         return define(
                 tenant,
-                new GroupRecord(next().nextId(), group.name(), group.form(), group.shard(), false, group.queues()));
+                new GroupRecord(next().nextId(), group.name(), group.form(), group.shard(), /* ready= */ false, group.queues()));
     }
 
     private GroupRecord align(TenantRecord tenant, GroupRecord group, SurvivingGroup found) {
@@ -160,16 +175,16 @@ public final class DefinitionAlignment {
         SortedMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
         boolean agrees = group.ready() && !found.hasKept();
         for (QueueRecord queue : group.queues().values()) {
-            SurvivingGroup.Defined held = left.remove(queue.id());
-            agrees &= held != null && queue.ready() && held.controlIndex() == queue.revision();
-            if (held == null) {
+            SurvivingGroup.Defined surviving = left.remove(queue.id());
+            agrees &= surviving != null && queue.ready() && surviving.controlIndex() == queue.revision();
+            if (surviving == null) {
                 losses.add("queue " + path + queue.name() + " is in no surviving log: it starts empty");
                 long id = next().nextId();
                 queues.put(
                         queue.name(),
-                        new QueueRecord(id, queue.name(), queue.options(), queue.labels(), state.lastIndex(), false)
+                        new QueueRecord(id, queue.name(), queue.options(), queue.labels(), state.lastIndex(), /* ready= */ false)
                                 .withMergesInto(queue.mergesInto()));
-            } else if (held.controlIndex() > queue.revision()) {
+            } else if (surviving.controlIndex() > queue.revision()) {
                 losses.add("queue " + path + queue.name() + " may go back to earlier options");
             }
         }
@@ -204,11 +219,6 @@ public final class DefinitionAlignment {
                 state.lastIndex(),
                 queueId,
                 "",
-                QueueOptions.DEFAULT,
-                0,
-                state.timeMs(),
-                0,
-                null,
-                null));
+                QueueOptions.DEFAULT, /* deadLetterQueueId= */ 0, state.timeMs(), /* toShard= */ 0, /* subscription= */ null, /* mergesInto= */ null));
     }
 }

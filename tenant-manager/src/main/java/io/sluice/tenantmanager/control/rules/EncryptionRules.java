@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How storage keys come and go, and which secret a node needs for them. */
+/**
+ * Decides the commands for encryption at rest, and refuses a starting node whose secret cannot decrypt all storage
+ * keys.
+ */
 public final class EncryptionRules {
     private EncryptionRules() {}
 

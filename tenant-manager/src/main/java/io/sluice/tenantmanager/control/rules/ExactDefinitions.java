@@ -19,11 +19,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Translates between stored definitions and declarations, in which a missing option has its default. Pure. */
+/**
+ * Translates between stored definitions and the declarations of {@code export} and {@code apply}. In a declaration, an
+ * omitted option has its default; in a command, it keeps its value. It changes no state.
+ */
 public final class ExactDefinitions {
     private ExactDefinitions() {}
 
-    /** The options that a declaration of the queue must name. A pause is no part of it. */
+    /**
+     * Returns the options that a declaration of the queue must name: its type, and all others that differ from their
+     * defaults, except {@code paused}.
+     */
     public static Map<String, Object> options(GroupRecord group, QueueRecord queue) {
         Map<String, Object> named = new LinkedHashMap<>(
                 Map.of(QueueOption.FORM.label(), queue.form().label()));
@@ -34,9 +40,10 @@ public final class ExactDefinitions {
     }
 
     /**
-     * A request that makes the group equal to its declaration, but deletes no queue.
+     * Returns the request that makes a group equal to its declaration, by resetting omitted options. It deletes no
+     * queue.
      *
-     * @param before null if it is new
+     * @param before null for a new group
      */
     public static GroupSpec complete(@Nullable GroupRecord before, GroupSpec declared) {
         if (before == null) {
@@ -71,7 +78,8 @@ public final class ExactDefinitions {
                 before.labels(),
                 declared.options(),
                 declared.labels().keySet());
-        // Only what an export names: an older format refuses even the default of a newer option.
+        // Only the options that an export names are kept, because an older format refuses even the default of a newer
+        // option.
         Map<String, Object> options = new TreeMap<>(options(group, before));
         options.keySet().retainAll(kept.options());
         options.putAll(declared.options());
@@ -91,11 +99,11 @@ public final class ExactDefinitions {
         named.put(QueueOption.FORM.label(), wanted.json(QueueOption.FORM));
         Map<String, Object> resets = differences(FormRules.changed(before.options(), named), wanted);
         resets.remove(QueueOption.PAUSED.label());
-        // A change of form sets it. Without it, each of the former consumers would get every message.
+        // A change of the queue type sets this option. Without it, each former consumer would get every message.
         resets.remove(QueueOption.DEFAULT_SUBSCRIPTION.label());
-        // Its default depends on the format under which the queue was made.
+        // This option's default depends on the format version in which the queue was created.
         resets.remove(QueueOption.ABSENT_SESSIONS.label());
-        // Their number never falls.
+        // The number of partitions never decreases.
         resets.remove(QueueOption.PARTITIONS.label());
         named.putAll(resets);
         Map<String, @Nullable String> labels = new TreeMap<>();

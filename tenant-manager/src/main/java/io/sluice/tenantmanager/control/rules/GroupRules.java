@@ -31,7 +31,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How queue groups and queues may change. */
+/**
+ * Decides the commands that create, change, purge and delete queue groups and queues. Each method records its changes
+ * in the {@link ChangeSet}, and returns a refusal or null.
+ */
 public final class GroupRules {
     private GroupRules() {}
 
@@ -68,7 +71,7 @@ public final class GroupRules {
         }
         pending.tenant = tenant;
         pending.created = !exists;
-        Refused refused = merge(pending, new GroupSpec(group.name(), null, List.of(put.queue())), 1, "");
+        Refused refused = merge(pending, new GroupSpec(group.name(), null, List.of(put.queue())), /* shardCount= */ 1, /* field= */ "");
         if (refused == null && exists && put.mode() == PutQueue.Mode.CREATE && !pending.changes.isEmpty()) {
             return Refused.conflict(
                     "", "there is a queue '" + put.queue().name() + "' already, and it is set in another way");
@@ -78,7 +81,11 @@ public final class GroupRules {
                 : new Refused(refused.reason(), refused.field().replace("queues[0].", ""), refused.message());
     }
 
-    /** Lays a group's definition over the tenant of the change set; {@code field} is where it stands in the request. */
+    /**
+     * Merges a group's specification into the change set's tenant.
+     *
+     * @param field the path of the group in the request
+     */
     static @Nullable Refused merge(ChangeSet pending, GroupSpec spec, int shardCount, String field) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         GroupRecord before = tenant.groups().get(spec.name());
@@ -119,14 +126,17 @@ public final class GroupRules {
         return refused == null ? SiblingRules.follow(pending, group.name(), field) : refused;
     }
 
-    /** What is wrong with that queue is reported for the first queue of the request. */
+    /**
+     * Adds or grows the default dead-letter queue if the group needs it. Its errors are reported for the request's
+     * first queue.
+     */
     private static GroupRecord withDefaultDeadLetters(
             ChangeSet pending, GroupRecord group, Map<String, Integer> changed) {
         QueueSpec missing = pending.state().has(FormatFeature.MERGED_TRIALS) ? PoisonRules.missing(group) : null;
         return missing == null ? group : mergeQueues(pending, group, List.of(missing), changed);
     }
 
-    /** The form of a group is only the default for its new queues. */
+    /** Changes the group's queue type, which is only the default for its new queues. */
     private static GroupRecord withForm(ChangeSet pending, GroupRecord group, @Nullable GroupForm form) {
         if (form == null || form == group.form()) {
             return group;
@@ -136,8 +146,8 @@ public final class GroupRules {
         return new GroupRecord(group.id(), group.name(), form, group.shard(), group.ready(), group.queues());
     }
 
-    /** A new topic of MQTT bounds what waits for absent clients, unless its definition decides that. */
-    private static QueueOptions boundSessions(ChangeSet pending, QueueOptions options) {
+    /** Makes a new MQTT topic limit the messages that wait for absent sessions, unless its options set that. */
+    private static QueueOptions limitAbsentSessions(ChangeSet pending, QueueOptions options) {
         boolean open = options.get(QueueOption.KEY_SYNTAX) == KeySyntax.MQTT
                 && options.get(QueueOption.ABSENT_SESSIONS).isEmpty();
         return open && pending.state().has(FormatFeature.SESSION_LINES)
@@ -150,10 +160,14 @@ public final class GroupRules {
         GroupForm form = spec.form() == null ? GroupForm.WORK : spec.form();
         int shard = PlacementRules.shardOfNew(pending, tenant, spec, shardCount);
         GroupStorage storage = spec.storage() == null ? GroupStorage.DISK : spec.storage();
-        return new GroupRecord(pending.nextId(), spec.name(), form, storage.in(shard), false, new TreeMap<>());
+        return new GroupRecord(pending.nextId(), spec.name(), form, storage.in(shard), /* ready= */ false, new TreeMap<>());
     }
 
-    /** {@code changed}: names of the queues that are new or different, with their position in the request. */
+    /**
+     * Merges the queues into a group.
+     *
+     * @param changed receives the name of each new or changed queue, with its position in the request
+     */
     private static GroupRecord mergeQueues(
             ChangeSet pending, GroupRecord base, List<QueueSpec> specs, Map<String, Integer> changed) {
         TreeMap<String, QueueRecord> queues = new TreeMap<>(base.queues());
@@ -163,7 +177,7 @@ public final class GroupRules {
             String address = base.name() + "/" + spec.name();
             QueueRecord before = queues.get(spec.name());
             QueueOptions options = before == null
-                    ? boundSessions(
+                    ? limitAbsentSessions(
                             pending,
                             StorageRules.defaults(base, QueueRules.defaults(base, spec, deadLetterQueues))
                                     .with(spec.options()))
@@ -173,7 +187,7 @@ public final class GroupRules {
                 long id = pending.nextId();
                 queues.put(
                         spec.name(),
-                        new QueueRecord(id, spec.name(), options, labels, pending.index(), false)
+                        new QueueRecord(id, spec.name(), options, labels, pending.index(), /* ready= */ false)
                                 .withMergesInto(pending.ordinaryMark(spec.name())));
                 pending.changes.add(Change.create("queue " + address));
                 changed.put(spec.name(), i);
@@ -231,7 +245,7 @@ public final class GroupRules {
     }
 
     static @Nullable Refused groupQuota(ChangeSet pending, TenantRecord tenant, String field) {
-        return quota(pending, tenant, LimitName.GROUPS, tenant.homeGroups().size(), 1, field + "name");
+        return quota(pending, tenant, LimitName.GROUPS, tenant.homeGroups().size(), /* added= */ 1, field + "name");
     }
 
     private static @Nullable Refused quota(
@@ -335,7 +349,7 @@ public final class GroupRules {
                 : null;
     }
 
-    /** The queue must exist; nothing changes. */
+    /** Refuses the command unless the queue exists. Changes nothing. */
     private static @Nullable Refused require(ChangeSet pending, String tenantName, String groupName, String queue) {
         TenantRecord tenant = pending.state().tenant(tenantName);
         if (tenant == null) {

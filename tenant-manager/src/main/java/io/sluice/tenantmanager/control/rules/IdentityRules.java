@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** How {@link Identities} may change. */
+/** Decides the commands that change {@link Identities}: operators, identity providers, and tenants' login rules. */
 public final class IdentityRules {
     private static final int MAX_OPERATORS = 256;
     private static final int MAX_REVOKED = 1_000;
@@ -92,7 +92,10 @@ public final class IdentityRules {
         return null;
     }
 
-    /** A second rotation to the same token would end the old token, which is still in use. */
+    /**
+     * Returns whether the command repeats the operator's current token. Rotating to it again would end the old token,
+     * which is still in use.
+     */
     private static boolean isRepeated(ChangeSet pending, String name, String hash) {
         return pending.state().has(FormatFeature.REPEATED_OPERATOR_TOKENS) && pending.identities.hasToken(name, hash);
     }
@@ -149,7 +152,7 @@ public final class IdentityRules {
                 .forEach(pending.changes::add);
     }
 
-    /** For the audit log and dry runs. */
+    /** Describes the providers as lines, whose differences the audit log and dry runs show. */
     private static Set<String> lines(Identities.Providers providers) {
         Set<String> lines = new LinkedHashSet<>();
         providers.origins().forEach(origin -> lines.add("origin " + origin));
@@ -193,7 +196,7 @@ public final class IdentityRules {
         return lines;
     }
 
-    /** Tells long texts apart. */
+    /** Returns a short hash that stands for a long text. */
     private static String mark(String text) {
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
     }

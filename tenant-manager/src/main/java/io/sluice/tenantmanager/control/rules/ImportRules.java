@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How an import begins and ends. Quotas do not apply: the tenant comes as it was. */
+/**
+ * Decides the commands that begin, finish and cancel a tenant's import. Quotas do not apply, so the tenant arrives
+ * unchanged.
+ */
 public final class ImportRules {
     private static final int MAX_STAGED = 16;
 
@@ -83,16 +86,14 @@ public final class ImportRules {
                 name,
                 queue.options(),
                 queue.labels(),
-                pending.index(),
-                false,
+                pending.index(), /* ready= */ false,
                 queue.importedId(),
                 queue.mergesInto()));
         return new GroupRecord(
                 pending.nextId(),
                 group.name(),
                 group.form(),
-                GroupStorage.of(group.shard()).in(shard),
-                false,
+                GroupStorage.of(group.shard()).in(shard), /* ready= */ false,
                 queues);
     }
 
@@ -139,7 +140,10 @@ public final class ImportRules {
         return null;
     }
 
-    /** The definitions give adopted groups the tenant's new name, and make the groups in memory. */
+    /**
+     * Makes the tenant visible and defines its groups. That gives adopted groups the tenant's new name, and creates the
+     * in-memory groups.
+     */
     private static void define(ChangeSet pending, TenantRecord tenant) {
         pending.tenant = tenant;
         pending.created = true;

@@ -21,7 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How a deleted queue or group returns. It has its former ids, so its definition finds what the shard has kept. */
+/**
+ * Decides the undelete of a soft-deleted queue or group. The item keeps its former ids, so its new definition applies
+ * to the data that its shard has retained.
+ */
 final class ItemReturn {
     private ItemReturn() {}
 
@@ -69,9 +72,9 @@ final class ItemReturn {
         for (int partition = 0; partition < item.parts().size(); partition++) {
             GroupRecord part = item.parts().get(partition);
             SortedMap<String, QueueRecord> queues = new TreeMap<>(part.queues());
-            queues.replaceAll((same, queue) -> returning(pending, queue, same));
+            queues.replaceAll((same, queue) -> undeleted(pending, queue, same));
             GroupRecord group = new GroupRecord(
-                    part.id(), Partitions.group(name, partition), part.form(), part.shard(), false, queues);
+                    part.id(), Partitions.group(name, partition), part.form(), part.shard(), /* ready= */ false, queues);
             groups.put(group.name(), group);
             pending.defineGroup(tenant, group);
             pending.defineQueues(tenant, group, List.copyOf(queues.values()));
@@ -88,7 +91,7 @@ final class ItemReturn {
         for (int partition = 0; partition < item.parts().size(); partition++) {
             GroupRecord part = item.parts().get(partition);
             GroupRecord group = groups.get(Partitions.group(to.group(), partition));
-            QueueRecord queue = returning(pending, item.queueIn(part), to.queue());
+            QueueRecord queue = undeleted(pending, item.queueIn(part), to.queue());
             if (to.merges(item.queue()) && pending.state().has(FormatFeature.QUEUE_ROLES)) {
                 queue = queue.withMergesInto(item.queue());
             }
@@ -119,8 +122,10 @@ final class ItemReturn {
         return null;
     }
 
-    /** An alias belongs to the former name. */
-    private static QueueRecord returning(ChangeSet pending, QueueRecord queue, String name) {
+    /**
+     * Returns the record of an undeleted queue. Under a new name it loses its alias, which belongs to the former name.
+     */
+    private static QueueRecord undeleted(ChangeSet pending, QueueRecord queue, String name) {
         QueueOptions options =
                 name.equals(queue.name()) ? queue.options() : queue.options().with(QueueOption.ALIAS, "");
         return new QueueRecord(
@@ -128,8 +133,7 @@ final class ItemReturn {
                 name,
                 options,
                 queue.labels(),
-                pending.index(),
-                false,
+                pending.index(), /* ready= */ false,
                 name.equals(queue.name()) ? queue.importedId() : null,
                 name.equals(queue.name()) ? queue.mergesInto() : pending.ordinaryMark(name));
     }

@@ -20,7 +20,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How queues and groups are deleted with a grace period, and erased. */
+/**
+ * Decides the commands that soft-delete, undelete and erase queues, groups and subscriptions. A soft-deleted item stays
+ * in its shard until its grace period ends.
+ */
 public final class KeepingRules {
     private KeepingRules() {}
 
@@ -83,7 +86,10 @@ public final class KeepingRules {
         return pending.state().offboarding().items().of(tenant.id());
     }
 
-    /** Memory is too scarce to keep, and a restart empties such a group anyway. */
+    /**
+     * Returns whether a group's items can be soft-deleted. Those in memory cannot: memory is scarce, and a restart
+     * empties them anyway.
+     */
     public static boolean canKeep(ControlState state, GroupRecord group) {
         return !ShardNumbers.isMemoryShard(group.shard())
                 && state.tasks().values().stream()
@@ -126,7 +132,7 @@ public final class KeepingRules {
                 .toList();
         items.forEach(item -> erase(pending, tenant, item, erase.reason()));
         if (deleted == null && MoveRules.refuseWhileMoving(pending.state(), tenant) == null) {
-            // Siblings may have stayed only for these partitions. During a move, they go with a later change.
+            // Siblings may have remained only for these partitions. During a move, a later change deletes them.
             pending.tenant = tenant;
             items.stream()
                     .filter(item -> item.parts().size() > 1)
@@ -154,7 +160,10 @@ public final class KeepingRules {
         }
     }
 
-    /** The group of a deleted queue as it is now. It may have moved, been renamed, or been deleted too. */
+    /**
+     * Returns the current record of a soft-deleted queue's group. The group may have been moved, renamed or
+     * soft-deleted since.
+     */
     private static GroupRecord present(ChangeSet pending, TenantRecord tenant, GroupRecord part) {
         return Stream.concat(
                         tenant.groups().values().stream(),
@@ -171,7 +180,7 @@ public final class KeepingRules {
         pending.offboarding.add(state -> state.items().remove(item));
     }
 
-    /** The deleted queues and subscriptions that a group still holds. */
+    /** Returns the soft-deleted queues and subscriptions that a group still contains. */
     static List<DeletedItem> queuesIn(ChangeSet pending, TenantRecord tenant, GroupRecord group) {
         return itemsOf(pending, tenant).values().stream()
                 .filter(item -> !item.isGroup() && !pending.endedItems.contains(item.id()))
@@ -183,7 +192,7 @@ public final class KeepingRules {
         queuesIn(pending, tenant, group).forEach(item -> erase(pending, tenant, item, "its group moves to memory"));
     }
 
-    /** The tenant ends for good. */
+    /** Erases the soft-deleted groups of a tenant that is purged. */
     static void eraseGroups(ChangeSet pending, TenantRecord tenant) {
         itemsOf(pending, tenant).values().stream()
                 .filter(DeletedItem::isGroup)

@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How keys are revoked with a grace period, undeleted, and erased. */
+/**
+ * Decides the commands that revoke API keys with a grace period, undelete them, and erase them. A <em>kept</em> key is
+ * one that is soft-deleted.
+ */
 public final class KeptKeyRules {
     private KeptKeyRules() {}
 
@@ -84,7 +87,7 @@ public final class KeptKeyRules {
         Key.Signing signing = key.signing();
         Refused refused = signing == null ? null : KeyRules.refuseSigning(without, signing.group());
         Key.Secret old = key.old();
-        // A login does not check the end of an old secret, so it must not return even for a moment.
+        // A login does not check when an old secret ends, so an ended one must not be restored even for a moment.
         Key back = old != null && old.endsMs() <= pending.timeMs() ? key.withSecrets(key.secret(), null) : key;
         if (refused == null && pending.state().has(FormatFeature.SUPPLIED_SECRETS)) {
             Map<String, String> namesByHash = new HashMap<>();
@@ -112,8 +115,9 @@ public final class KeptKeyRules {
     }
 
     /**
-     * Erases the kept keys that have one of these secrets, which have just ended for good. An undeletion would make
-     * them valid again. It needs no permission for those keys, since their secret was supplied for another one.
+     * Erases the soft-deleted keys that share one of these secrets, which have just ended permanently. An undelete
+     * would make the secrets valid again. This needs no permission for those keys, because their secret was also
+     * supplied for another key.
      *
      * @param erased the keys that the command erases anyway
      */

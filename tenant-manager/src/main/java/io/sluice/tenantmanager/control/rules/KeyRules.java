@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a tenant's keys may change. */
+/** Decides the commands that add, rotate, expire and permanently revoke a tenant's API keys. */
 public final class KeyRules {
     private KeyRules() {}
 
-    /** Makes the keys whose names are new; gives the others the permissions that are asked for. */
+    /** Creates the API keys whose names are new, and gives the existing ones the requested permissions. */
     static @Nullable Refused put(ChangeSet pending, List<KeySpec> specs, String secretField) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         Refused refused = SuppliedSecretRules.check(tenant, specs, secretField);
@@ -45,7 +45,7 @@ public final class KeyRules {
                                 + "' expires, so it cannot have manage:keys: it could make one that stays");
             }
             if (before == null) {
-                Key key = made(pending, spec, false);
+                Key key = newKey(pending, spec, /* device= */ false);
                 keys.put(spec.name(), key);
                 pending.changes.add(Change.create(describe(key)));
             } else if (!before.permissions().equals(spec.permissions())) {
@@ -106,7 +106,7 @@ public final class KeyRules {
             return refused;
         }
         List<Key> keys = new ArrayList<>();
-        missing.forEach(spec -> keys.add(made(pending, spec, true)));
+        missing.forEach(spec -> keys.add(newKey(pending, spec, /* device= */ true)));
         pending.created = true;
         pending.changes.add(Change.create(keys.size() + " device keys, from "
                 + keys.get(0).name() + " to " + keys.get(keys.size() - 1).name()));
@@ -127,17 +127,18 @@ public final class KeyRules {
                         + " are allowed: revoke one first");
     }
 
-    /** The seed has to be secret, and the hash of a generated secret is: nodes alone know it. */
-    private static Key made(ChangeSet pending, KeySpec spec, boolean device) {
-        Key.Secret secret = new Key.Secret(pending.nextId(), spec.hash(), pending.timeMs(), 0, pending.key(), null);
+    /**
+     * Creates an API key. Its seed must be secret, so it defaults to the hash of the generated secret, which only nodes
+     * have.
+     */
+    private static Key newKey(ChangeSet pending, KeySpec spec, boolean device) {
+        Key.Secret secret = new Key.Secret(pending.nextId(), spec.hash(), pending.timeMs(), /* endsMs= */ 0, pending.key(), null);
         return new Key(
                 spec.name(),
                 List.copyOf(spec.permissions()),
                 pending.timeMs(),
                 Objects.requireNonNullElse(spec.seed(), spec.hash()),
-                secret,
-                null,
-                null,
+                secret, /* old= */ null, /* signing= */ null,
                 spec.expiry(),
                 device ? true : null);
     }
@@ -180,7 +181,7 @@ public final class KeyRules {
             return shared;
         }
         Key.Secret fresh =
-                new Key.Secret(pending.nextId(), rotate.hash(), pending.timeMs(), 0, pending.key(), rotate.sealed());
+                new Key.Secret(pending.nextId(), rotate.hash(), pending.timeMs(), /* endsMs= */ 0, pending.key(), rotate.sealed());
         Key rotated =
                 key.withSecrets(fresh, rotate.oldValidMs() > 0 ? key.secret().endingAt(endsMs) : null);
         replace(pending, tenant, rotated);
@@ -192,7 +193,10 @@ public final class KeyRules {
         return null;
     }
 
-    /** Whether the key has the supplied secret, and no old one that outlasts {@code endsMs}. */
+    /**
+     * Returns whether the rotation is a repeat: the key has the supplied secret, and no old one that outlasts
+     * {@code endsMs}.
+     */
     private static boolean isDone(Key key, ControlCommand.RotateKey rotate, long endsMs) {
         Key.Secret old = key.old();
         return rotate.supplied() != null
@@ -253,7 +257,7 @@ public final class KeyRules {
                 && Objects.equals(has == null ? null : has.group(), wanted == null ? null : wanted.group());
     }
 
-    /** Makes a key that was just added a signing key. */
+    /** Turns the API key that was just added into a signing key. */
     private static @Nullable Refused sign(ChangeSet pending, String name, SigningSpec signing) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         if (tenant.id() != signing.tenantId()) {
@@ -272,7 +276,7 @@ public final class KeyRules {
         return null;
     }
 
-    /** Why the tenant cannot have one more signing key with that home group, or null. */
+    /** Returns why the tenant cannot have another signing key with this home group, or null. */
     static @Nullable Refused refuseSigning(TenantRecord tenant, String group) {
         if (tenant.keyTable().totals().signing() >= Bounds.SIGNING_KEYS_PER_TENANT) {
             return tooMany(tenant, "too many signing keys", Bounds.SIGNING_KEYS_PER_TENANT);
@@ -296,7 +300,10 @@ public final class KeyRules {
         return null;
     }
 
-    /** The name may belong to another key by now. */
+    /**
+     * Removes the API key if it has expired. It checks the time again, because the name may belong to another key by
+     * now.
+     */
     public static @Nullable Refused expire(ChangeSet pending, ControlCommand.ExpireKey expire) {
         TenantRecord tenant = pending.state().tenant(expire.tenant());
         Key key = tenant == null ? null : tenant.keys().get(expire.key());
@@ -306,7 +313,7 @@ public final class KeyRules {
         return null;
     }
 
-    /** It is final, so it also ends the grace period of each kept key of that name. */
+    /** Revokes an API key permanently. That also erases each soft-deleted key of the same name. */
     public static @Nullable Refused revoke(ChangeSet pending, ControlCommand.RevokeKey revoke) {
         return revoke(pending, revoke, List.of());
     }

@@ -21,9 +21,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** How {@link LimitRule}s may change. */
+/**
+ * Decides the commands that change a tenant's {@link LimitRule}s, and updates the rules when their groups, queues or
+ * API keys are deleted or return.
+ */
 public final class LimitRuleChanges {
-    /** Each busy rule calls the grid, which all tenants share. */
+    /** The number of rules is limited, because each busy rule calls Hazelcast, which all tenants share. */
     private static final int MAX_PER_TENANT = 100;
 
     private static final int MAX_WITH_DORMANT = 1_000;
@@ -52,7 +55,10 @@ public final class LimitRuleChanges {
         return change(pending, tenant, rule -> removed.contains(rule.name()), patch.set());
     }
 
-    /** Follows each accepted command: sets the rules that it declares, and looks after those of what is gone. */
+    /**
+     * Runs after each accepted command. It sets the rules that the command declares, and removes or suspends the rules
+     * of deleted objects.
+     */
     public static @Nullable Refused follow(ChangeSet pending, ControlCommand command) {
         TenantRecord tenant = pending.tenant;
         if (tenant == null) {
@@ -79,7 +85,7 @@ public final class LimitRuleChanges {
                         List.of());
     }
 
-    /** Sets the rules of an undeleted key again, unless they have ended or others have their place. */
+    /** Restores the rules of an undeleted API key, unless they have ended or other rules have replaced them. */
     static @Nullable Refused restore(ChangeSet pending, List<LimitRule> rules) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         Map<String, LimitRule> present = byName(tenant.limits().allRules());
@@ -91,7 +97,10 @@ public final class LimitRuleChanges {
         return change(pending, tenant, rule -> false, missing);
     }
 
-    /** Else a tenant could shed the rule by deleting its queue, and making it again. */
+    /**
+     * Returns whether a rule outlasts its object. An operator's rule does, or a tenant could shed it by recreating its
+     * queue.
+     */
     private static boolean mayBeDormant(ChangeSet pending, LimitRule rule) {
         return rule.isOfOperator() && pending.state().has(FormatFeature.DORMANT_LIMIT_RULES);
     }
@@ -123,7 +132,9 @@ public final class LimitRuleChanges {
         return null;
     }
 
-    /** The operator's rules for the whole tenant always fit, and so does a dormant rule that holds again. */
+    /**
+     * Checks the number of rules. Rules for the whole tenant always fit, and so does a dormant rule that applies again.
+     */
     private static @Nullable Refused checkCount(
             ChangeSet pending, Map<String, LimitRule> before, Map<String, LimitRule> after) {
         List<LimitRule> counted = after.values().stream()

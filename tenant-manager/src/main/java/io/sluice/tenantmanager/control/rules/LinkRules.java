@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a link is created, tied to an offer, and removed; see {@link ShareRules}. */
+/** Decides how a link is created, tied to an offer, and removed. {@link ShareRules} passes it these commands. */
 public final class LinkRules {
     private static final String INTO = "into";
 
@@ -199,7 +199,10 @@ public final class LinkRules {
                 : null;
     }
 
-    /** Starts the link that waits for this offer, if nothing is in its way. The owner learns of no obstacle. */
+    /**
+     * Starts the link that waits for this offer, unless something prevents that. No such obstacle is revealed to the
+     * owner.
+     */
     static void startWaiting(ChangeSet pending, TenantRecord owner, Offer offer, ShareCommand.@Nullable Extent extent) {
         ControlState state = pending.state();
         // A soft-deleted reader may return, and its link then continues.

@@ -13,8 +13,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a group moves to another shard: a task has its old shard copy it. When both shards say that it has arrived,
- * clients are sent there, and the old shard releases the rest. One move of a group at a time.
+ * Decides the start, the end and the cancellation of a group's move to another shard.
+ *
+ * <p>A task makes the old shard copy the group. Once both shards confirm its arrival, clients are routed to the new
+ * shard, and the old one releases its data. A group has one move at a time.
  */
 public final class MoveRules {
     private MoveRules() {}
@@ -65,7 +67,7 @@ public final class MoveRules {
                 : null;
     }
 
-    /** A group on its way can neither be deleted nor moved on. */
+    /** Refuses to delete or move a group that is being moved. */
     static @Nullable Refused refuseWhileMoving(ControlState state, GroupRecord group) {
         for (ShardTask task : state.tasks().values()) {
             if (task.groupId() == group.id() && task.moves()) {
@@ -88,7 +90,7 @@ public final class MoveRules {
         return null;
     }
 
-    /** The group stays, and the other shard releases what has arrived there. */
+    /** Cancels a move. The group stays in its shard, and the target shard releases the data that has arrived. */
     public static @Nullable Refused callOff(ChangeSet pending, ControlCommand.CallOffMove callOff) {
         ShardTask task = pending.state().task(callOff.task());
         if (task == null || task.kind() != ShardTask.Kind.MOVE_GROUP) {
@@ -106,8 +108,8 @@ public final class MoveRules {
     }
 
     /**
-     * The group is in its new shard: whatever else it waits for is for that one to do. Answers the task that is left
-     * for the old one.
+     * Completes a move: the group and its open tasks go to the new shard. Returns the id of the task that cleans up the
+     * old shard.
      */
     static long moved(ControlState state, ShardTask move, int ordinal) {
         TenantRecord tenant = state.tenant(move.tenant());

@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How nodes are added to the cluster and removed from it, and how shards are added: here it is decided who shall hold
- * what; the leaders of the logs bring it about and say so.
+ * Decides the commands that add and remove nodes, add shards, and place replicas. It only assigns the holders in the
+ * cluster map. Each log's leader then changes its members, and reports that with {@code SettleLog}.
  *
- * <p>Commands without a {@link ReplicaPlan} are in stored logs, so the choice of holders for them must never change.
+ * <p>Stored logs contain commands without a {@link ReplicaPlan}, so the choice of holders for them must never change.
  */
 public final class NodeRules {
-    private static final int FEWEST = 3;
+    private static final int MIN_NODES = 3;
 
     private NodeRules() {}
 
@@ -40,7 +40,7 @@ public final class NodeRules {
         if (before.number(add.node()) > 0) {
             return Refused.conflict("id", "node " + add.node() + " is a member already, at another address");
         }
-        if (before.members().size() < FEWEST) {
+        if (before.members().size() < MIN_NODES) {
             return Refused.conflict(
                     "",
                     "two nodes are less available than one: start three from a backup of this one, with"
@@ -68,7 +68,7 @@ public final class NodeRules {
         if (before.number(remove.node()) == 0) {
             return Refused.notFound("there is no node '" + remove.node() + "' in the cluster");
         }
-        if (before.members().size() <= FEWEST) {
+        if (before.members().size() <= MIN_NODES) {
             return Refused.conflict(
                     "",
                     "the cluster would have " + (before.members().size() - 1)
@@ -114,7 +114,7 @@ public final class NodeRules {
         if (busy != null) {
             return busy;
         }
-        // A data folder that is newer than the shard could not tell that it has lost nothing of it.
+        // A data directory that is newer than the shard could not prove that it has lost none of the shard's entries.
         if (!before.isFormed() || before.members().stream().anyMatch(member -> member.version() == 0)) {
             return Refused.conflict("", "a node of the cluster has never served: start it first");
         }
@@ -125,7 +125,7 @@ public final class NodeRules {
 
     public static @Nullable Refused settle(ChangeSet pending, NodeCommand.SettleLog settle) {
         ClusterMap before = pending.state().cluster();
-        // A leader that stood still may speak of a change that others have brought to its end, when the next one is
+        // A leader that was paused may report an earlier change, which others have finished, while the next one is
         // under way.
         boolean current = settle.change().equals(before.change());
         if (current && before.unsettled().contains(settle.log())) {
@@ -192,7 +192,7 @@ public final class NodeRules {
         }
     }
 
-    /** The new node takes replicas from those with the most, until it has about as many. Pinned shards stay. */
+    /** Moves replicas from the nodes with the most to the new node, until it has about as many. Pinned shards stay. */
     private static List<List<String>> spread(ClusterMap map, String added, Placements placements) {
         List<List<String>> placed = copy(map.replicas());
         List<List<String>> movable = IntStream.range(0, placed.size())
@@ -207,7 +207,7 @@ public final class NodeRules {
         }
     }
 
-    /** Rather not a shard's first one, which should lead it. */
+    /** Moves one replica to the new node. It prefers a shard of which the old node is not the preferred leader. */
     private static boolean take(List<List<String>> placed, String from, String added) {
         for (boolean first : new boolean[] {false, true}) {
             for (List<String> holders : placed) {
@@ -221,7 +221,10 @@ public final class NodeRules {
         return false;
     }
 
-    /** The node with the fewest replicas that does not hold this one yet takes the place; no node if all hold it. */
+    /**
+     * Replaces a leaving node in each shard by the node with the fewest replicas. If all nodes have the shard, it loses
+     * a replica.
+     */
     private static List<List<String>> without(ClusterMap map, String gone) {
         List<List<String>> placed = copy(map.replicas());
         for (List<String> holders : placed) {

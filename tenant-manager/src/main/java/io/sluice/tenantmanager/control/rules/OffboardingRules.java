@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How tenants are protected, deleted with a grace period, and purged. */
+/** Decides the commands that protect, soft-delete, undelete and purge tenants. */
 public final class OffboardingRules {
     private OffboardingRules() {}
 
@@ -73,7 +73,7 @@ public final class OffboardingRules {
         if (refused != null) {
             return refused;
         }
-        // Memory is too scarce to keep, and a restart empties these groups anyway.
+        // In-memory groups are deleted at once, because memory is scarce and a restart empties them anyway.
         groupsIn(tenant, GroupStorage.MEMORY).forEach(group -> pending.deleteGroup(tenant, group));
         ShortLivedMarks.deleted(pending, deleted);
         if (retire.keepMs() == 0) {

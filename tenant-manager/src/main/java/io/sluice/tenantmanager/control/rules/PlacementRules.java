@@ -19,12 +19,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** In which shard a group belongs, given the roles of the shards. */
+/** Chooses the shard of a new group, and the target shards of a tenant's groups, from the roles of the shards. */
 final class PlacementRules {
 
     private PlacementRules() {}
 
-    /** The shard of a new group. A tenant's groups live together, so a flood stays in one shard. Siblings spread. */
+    /**
+     * Returns the shard for a new group. A tenant's groups share a shard, so that a noisy tenant affects only one.
+     * Siblings are spread.
+     */
     static int shardOfNew(ChangeSet pending, TenantRecord tenant, GroupSpec spec, int shardCount) {
         int dedicated = pending.placements.dedicatedTo(tenant.name());
         if (dedicated >= 0) {
@@ -41,7 +44,10 @@ final class PlacementRules {
         return choose(pending, tenant, spec.name(), roleFor(pending, streams), count);
     }
 
-    /** A group in a general shard that gets its first stream goes to a keep shard, if there is one. */
+    /**
+     * Plans the move of a group from a general shard to a keep shard when it gets its first stream, if there is a keep
+     * shard.
+     */
     static void followStreams(ChangeSet pending, TenantRecord tenant, GroupRecord before, GroupRecord after) {
         if (roleFor(pending, true) == ShardRole.KEEP
                 && !hasStream(before)
@@ -62,7 +68,7 @@ final class PlacementRules {
         }
     }
 
-    /** Sends each group of the tenant to the shard in which it belongs. */
+    /** Plans the move of each of the tenant's groups to the shard in which it belongs. */
     static void gather(ChangeSet pending, TenantRecord tenant) {
         int dedicated = pending.placements.dedicatedTo(tenant.name());
         int count = pending.state().cluster().usableShards();
@@ -77,7 +83,7 @@ final class PlacementRules {
                 int home = targets.getOrDefault(Partitions.home(group.name()), now);
                 target = present == role || present == ShardRole.KEEP
                         ? now
-                        : inTurn(pending.placements.having(role, count), home, group.name());
+                        : siblingShard(pending.placements.having(role, count), home, group.name());
             } else if (dedicated < 0) {
                 target = pending.placements.of(now).role() == ShardRole.KEEP
                         ? now
@@ -85,7 +91,7 @@ final class PlacementRules {
                                 roleFor(pending, hasStream(group)),
                                 role -> choose(pending, tenant, group.name(), role, count));
             }
-            // Also if it is there now: a move that is under way may take it elsewhere.
+            // The target is set even if the group is there now, because a move that is under way may take it elsewhere.
             targets.put(group.name(), target);
             if (target != now) {
                 pending.changes.add(
@@ -121,12 +127,12 @@ final class PlacementRules {
         pending.placements = pending.placements.with(tenant.name(), PlacementTask.of(targets, pending.timeMs()));
     }
 
-    /** A shard with that role that the tenant uses already, or else the next one in turn. */
+    /** Returns a shard with that role: one that the tenant already uses, or else the next one in round-robin order. */
     private static int choose(ChangeSet pending, TenantRecord tenant, String name, ShardRole role, int shardCount) {
         List<Integer> shards = pending.placements.having(role, shardCount);
         GroupRecord home = Partitions.isSibling(name) ? tenant.groups().get(Partitions.home(name)) : null;
         if (home != null) {
-            return inTurn(shards, planned(pending, tenant, home), name);
+            return siblingShard(shards, planned(pending, tenant, home), name);
         }
         for (GroupRecord group : tenant.homeGroups().values()) {
             int shard = planned(pending, tenant, group);
@@ -134,15 +140,16 @@ final class PlacementRules {
                 return shard;
             }
         }
-        // Only general shards use up turns. Else tenants with both kinds of groups would skip every other shard.
+        // Only general shards advance the round robin. Otherwise tenants with both kinds of groups would skip every
+        // other shard.
         return shards.get(
                 role == ShardRole.GENERAL
                         ? pending.nextShard(shards.size())
                         : Math.floorMod(tenant.account(), shards.size()));
     }
 
-    /** Siblings take the shards after that of their home group. */
-    private static int inTurn(List<Integer> shards, int homeShard, String sibling) {
+    /** Returns the shard of a sibling. Siblings take the shards that follow the shard of their home group. */
+    private static int siblingShard(List<Integer> shards, int homeShard, String sibling) {
         return shards.get((shards.indexOf(homeShard) + Partitions.numberIn(sibling)) % shards.size());
     }
 

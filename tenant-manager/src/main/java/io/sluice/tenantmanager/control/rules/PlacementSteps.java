@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Advances each {@link PlacementTask} after an entry of the control log, so a new leader has nothing to recover. */
+/**
+ * Advances each {@link PlacementTask} after every entry of the control log, by starting the tenant's next move. The
+ * progress is replicated state, so a new leader has nothing to recover.
+ */
 public final class PlacementSteps {
 
     /** A rebalance starts no move while so many tenants move, since copies compete with clients for the disks. */
@@ -22,7 +25,9 @@ public final class PlacementSteps {
 
     private PlacementSteps() {}
 
-    /** Forgets the groups that have arrived or are gone, and starts a move for each tenant that has none. */
+    /**
+     * Removes the targets of groups that have arrived or were deleted, and starts a move for each tenant that has none.
+     */
     public static void advance(ControlState state) {
         if (state.placements().tasks().isEmpty()) {
             return;
@@ -64,7 +69,7 @@ public final class PlacementSteps {
         }
     }
 
-    /** Counts a move that was called off, if a placement wants it. */
+    /** Counts a cancelled move as a failure of its tenant's placement task, if the move belongs to that task. */
     static void calledOff(ChangeSet pending, ShardTask move, String why) {
         PlacementTask task = pending.placements.tasks().get(move.tenant());
         if (task != null && task.targets().getOrDefault(move.group(), -1) == ShardNumbers.home(move.toShard())) {

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How a rebalance begins. {@link PlacementSteps} then moves its groups. */
+/** Decides the command that starts a rebalance. {@link PlacementSteps} then moves its groups. */
 public final class RebalanceRules {
     private RebalanceRules() {}
 
@@ -34,7 +34,7 @@ public final class RebalanceRules {
                     String.valueOf(move.to())));
         }
         targets.forEach(
-                (tenant, groups) -> tasks.put(tenant, new PlacementTask(groups, pending.timeMs(), 0, "", true)));
+                (tenant, groups) -> tasks.put(tenant, new PlacementTask(groups, pending.timeMs(), /* failureCount= */ 0, /* failure= */ "", /* rebalance= */ true)));
         pending.placements = new Placements(pending.placements.shards(), tasks);
         return rebalance.plan() == null ? null : NodeRules.place(pending, rebalance.plan());
     }

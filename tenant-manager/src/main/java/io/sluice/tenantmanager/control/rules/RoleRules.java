@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** How shards get their roles, and which shard a tenant gets for itself. */
+/** Decides the commands that set a shard's role, and that give a tenant a dedicated shard or take it away. */
 public final class RoleRules {
 
     private RoleRules() {}
@@ -119,7 +119,10 @@ public final class RoleRules {
         return null;
     }
 
-    /** A shard on the wanted nodes that no other tenant uses: the tenant's own, a spare or a general one; else -1. */
+    /**
+     * Returns a shard on the requested nodes that no other tenant uses: the tenant's own, a spare, or a general one.
+     * Otherwise returns -1.
+     */
     private static int freeShard(ControlState state, PlaceTenant place) {
         Placements placements = state.placements();
         ClusterMap map = state.cluster();
@@ -167,7 +170,10 @@ public final class RoleRules {
         }
     }
 
-    /** An undeleted tenant gets its dedicated shard back if that is free, and leaves the shards of others. */
+    /**
+     * Gives an undeleted tenant its dedicated shard back if that is free, and moves its groups out of shards that are
+     * reserved for others.
+     */
     static void reclaim(ChangeSet pending, TenantRecord tenant, int shard, boolean pinned) {
         boolean free = pending.placements.of(shard).role() == ShardRole.SPARE
                 && !usedByOthers(pending.state(), tenant.name()).contains(shard);
@@ -183,7 +189,7 @@ public final class RoleRules {
         }
     }
 
-    /** A node must stay while a placement names it. */
+    /** Refuses to remove a node that a tenant's placement names. */
     static @Nullable Refused refuseRemoval(ControlState state, String node) {
         for (int shard : state.placements().shards().keySet()) {
             Assignment use = state.placements().of(shard);

@@ -6,9 +6,10 @@ import io.sluice.tenantmanager.control.command.NodeCommand.EnterNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which secret a node may start with: each node must open what any other seals.
+ * Checks the cluster's secret of a starting node: each node must be able to decrypt what any other node encrypts.
  *
- * <p>So a new key is first added on all nodes, then made the first one, and the old key is removed last.
+ * <p>To rotate the secret, an operator therefore adds the new key on all nodes, then makes it the first key, and
+ * removes the old key last.
  */
 final class SecretRules {
     private static final String FIELD = "cluster.secretKey";

@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How offers are made and revoked, and how links are created and removed.
+ * Decides the commands that make and revoke offers. It passes the commands for links to {@link LinkRules}.
  *
  * <p><em>Invariants:</em> no result tells a tenant whether another tenant exists, unless that tenant has made it an
  * offer or has accepted one.
@@ -111,7 +111,10 @@ public final class ShareRules {
         return shares;
     }
 
-    /** A reader that was undeleted under another name keeps its link, which a second offer would not change. */
+    /**
+     * Refuses a second offer to a reader that was undeleted under another name. That reader keeps its link, which the
+     * offer would not change.
+     */
     private static @Nullable Refused refuseSecondOffer(
             Shares all, TenantShares own, SharedQueue stream, long readerId) {
         return own.offers().stream()

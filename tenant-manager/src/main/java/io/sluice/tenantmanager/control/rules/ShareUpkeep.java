@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps offers and links in step with the commands that change their tenants and queues. */
+/**
+ * Keeps offers and links consistent with their tenants and queues. It refuses changes that would break them, and
+ * updates them after renames and erasures.
+ */
 public final class ShareUpkeep {
     private ShareUpkeep() {}
 
@@ -77,7 +80,7 @@ public final class ShareUpkeep {
         return deleted == null ? state.tenant(tenantId) : deleted.record();
     }
 
-    /** Follows a command whose changes have just been committed. */
+    /** Updates the offers and links after a command's changes were committed. */
     static void follow(ChangeSet done) {
         ControlState state = done.state();
         TenantRecord tenant = done.tenant;

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks the audit records of {@link ShortLived} tenants. A record has only the tenant's name, so its time tells which
- * tenant of that name it is about.
+ * Marks the audit records of {@link ShortLived} tenants, so that these records are evicted first. A record has only the
+ * tenant's name, so its time decides to which tenant of that name it belongs.
  */
 final class ShortLivedMarks {
     private ShortLivedMarks() {}

@@ -17,11 +17,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the sibling groups from their home group. Sibling N has each queue that has more than N partitions. */
+/**
+ * Derives the sibling groups, which contain the further partitions of queues, from their home group. Sibling N has each
+ * queue that has more than N partitions.
+ */
 final class SiblingRules {
     private SiblingRules() {}
 
-    /** A sibling may move, but it has no definition of its own. */
+    /** Refuses a definition for a sibling. A sibling may move, but has no definition of its own. */
     static @Nullable Refused refuseDefinition(String group, String field) {
         return Partitions.numberIn(group) == Partitions.ALL
                 ? null
@@ -31,7 +34,7 @@ final class SiblingRules {
                                 + Partitions.home(group) + "'");
     }
 
-    /** Makes, changes and deletes siblings in the tenant of the change set, until they agree with their home. */
+    /** Creates, changes and deletes siblings in the change set's tenant, so that they agree with their home group. */
     static @Nullable Refused follow(ChangeSet pending, String home, String field) {
         TenantRecord tenant = Objects.requireNonNull(pending.tenant);
         GroupRecord group = tenant.groups().get(home);
@@ -50,7 +53,7 @@ final class SiblingRules {
             String name = Partitions.group(home, partition);
             GroupRecord before = groups.get(name);
             wanted = having(partition, wanted);
-            if (group != null && (!wanted.isEmpty() || before != null && holdsKept(pending, tenant, before))) {
+            if (group != null && (!wanted.isEmpty() || before != null && containsSoftDeleted(pending, tenant, before))) {
                 GroupRecord base = before == null ? make(pending, tenant, group, name) : before;
                 groups.put(name, align(pending, tenant, base, wanted));
             } else if (before == null) {
@@ -70,8 +73,8 @@ final class SiblingRules {
         return null;
     }
 
-    /** A sibling stays, also without queues, while it holds a partition of a deleted queue. */
-    private static boolean holdsKept(ChangeSet pending, TenantRecord tenant, GroupRecord sibling) {
+    /** Returns whether a sibling contains a partition of a soft-deleted queue. It then stays, even without queues. */
+    private static boolean containsSoftDeleted(ChangeSet pending, TenantRecord tenant, GroupRecord sibling) {
         return pending.keptParts != null
                 || !KeepingRules.queuesIn(pending, tenant, sibling).isEmpty();
     }
@@ -80,7 +83,10 @@ final class SiblingRules {
         return queues.stream().filter(queue -> queue.partitions() > partition).toList();
     }
 
-    /** Quotas count a queue once. The bounds of the control state count each partition and each sibling. */
+    /**
+     * Checks the fixed limits of the control state, which count each partition and each sibling. Quotas count a queue
+     * only once.
+     */
     private static @Nullable Refused checkBounds(ChangeSet pending, TenantRecord tenant, String field) {
         if (!pending.state().has(FormatFeature.PARTITIONS)) {
             return null;
@@ -113,12 +119,12 @@ final class SiblingRules {
                 tenant,
                 new ControlCommand.GroupSpec(name, kind, List.of()),
                 pending.state().cluster().usableShards());
-        GroupRecord made = new GroupRecord(pending.nextId(), name, home.form(), shard, false, new TreeMap<>());
+        GroupRecord made = new GroupRecord(pending.nextId(), name, home.form(), shard, /* ready= */ false, new TreeMap<>());
         pending.defineGroup(tenant, made);
         return made;
     }
 
-    /** Labels stay with partition 0. */
+    /** Gives a sibling the queues and options of its home group. Labels stay with partition 0. */
     private static GroupRecord align(
             ChangeSet pending, TenantRecord tenant, GroupRecord before, List<QueueRecord> wanted) {
         SortedMap<String, QueueRecord> queues = new TreeMap<>();
@@ -131,8 +137,7 @@ final class SiblingRules {
                                 first.name(),
                                 first.options(),
                                 new TreeMap<>(),
-                                pending.index(),
-                                false)
+                                pending.index(), /* ready= */ false)
                         .withMergesInto(first.mergesInto());
                 changed.add(queue);
             } else if (!queue.options().equals(first.options())) {

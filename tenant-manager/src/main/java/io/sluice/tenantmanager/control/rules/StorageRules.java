@@ -14,9 +14,15 @@ import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Rules for groups in memory. A change of storage is a move between a shard and its memory shard. */
+/**
+ * Validates in-memory groups, and changes a group's storage between disk and memory. Such a change is a move between a
+ * shard and its memory shard.
+ */
 final class StorageRules {
-    /** A subscriber that does not read must not take all of its tenant's memory. */
+    /**
+     * The default {@code maxBytes} of an in-memory topic, so that a subscriber that does not read cannot take all of
+     * its tenant's memory.
+     */
     private static final long TOPIC_BYTES = 4L << 20;
 
     private StorageRules() {}
@@ -28,9 +34,9 @@ final class StorageRules {
     }
 
     /**
-     * Checks the group against its storage, and starts a move if another storage is wanted.
+     * Checks the group against its storage, and starts a move if another storage is requested.
      *
-     * @param wanted null to keep it
+     * @param wanted null to keep the storage
      */
     static @Nullable Refused apply(
             ChangeSet pending, TenantRecord tenant, GroupRecord group, @Nullable GroupStorage wanted, String field) {

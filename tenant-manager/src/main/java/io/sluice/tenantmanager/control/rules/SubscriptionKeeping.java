@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a subscription is deleted with a grace period, and how it returns. Each partition gets a task, so a change that
- * is on record reaches all of them.
+ * Decides the soft deletion, undelete and erasure of a subscription. Each partition gets a task, so a recorded change
+ * reaches all of them.
  */
 final class SubscriptionKeeping {
     private SubscriptionKeeping() {}
@@ -39,7 +39,8 @@ final class SubscriptionKeeping {
         }
         if (parts.size() != retire.belowIds().size()
                 || isUnderWay(pending, parts, retire.subscription().name())) {
-            // The request may have seen what that change replaces, and its item would hide the one with the messages.
+            // The request may have seen the subscription that the open change replaces. Its item would then hide the
+            // item with the messages.
             return new Refused(
                     Refused.Reason.UNAVAILABLE,
                     "",
@@ -122,7 +123,10 @@ final class SubscriptionKeeping {
         tell(pending, tenant, new QueuePart(group, queue), Step.ERASE, item.id(), was);
     }
 
-    /** A subscription's place and messages have no meaning in another form. */
+    /**
+     * Erases a queue's soft-deleted subscriptions if its queue type changes, because their cursors and messages lose
+     * their meaning.
+     */
     static void redefined(ChangeSet pending, TenantRecord tenant, QueueRecord queue) {
         for (DeletedItem item : pending.state().offboarding().items().subscriptionsOf(queue.id())) {
             if (item.queueIn(item.home()).form() != queue.form()) {
@@ -131,7 +135,7 @@ final class SubscriptionKeeping {
         }
     }
 
-    /** The queue returns under this name. */
+    /** Updates the soft-deleted subscriptions of a queue that is undeleted under this name. */
     static void renamed(ChangeSet pending, long queueId, String name) {
         pending.offboarding.add(state -> state.items()
                 .subscriptionsOf(queueId)

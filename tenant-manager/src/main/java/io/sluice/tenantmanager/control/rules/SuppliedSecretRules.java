@@ -11,13 +11,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for secrets that callers choose. <em>Invariant:</em> no two keys of a tenant have the same secret, since a
- * login finds its key by tenant and secret. Other tenants are not looked at: a refusal would reveal their secret.
+ * Validates the secrets that callers choose for API keys.
+ *
+ * <p><em>Invariant:</em> no two keys of a tenant have the same secret, because a login finds its key by tenant and
+ * secret. Other tenants are not checked, because a refusal would reveal their secret.
  */
 final class SuppliedSecretRules {
     private SuppliedSecretRules() {}
 
-    /** Whether the request that made this key is sent again. */
+    /** Returns whether the specification repeats the request that created this key. */
     static boolean repeats(Key key, KeySpec spec) {
         return spec.isSupplied()
                 && key.hasSecret(spec.hash())
@@ -45,7 +47,11 @@ final class SuppliedSecretRules {
         return namesByHash.isEmpty() ? null : refuseTaken(tenant, namesByHash, field);
     }
 
-    /** @param namesByHash the keys that are to get these secrets */
+    /**
+     * Refuses a secret that an existing key has.
+     *
+     * @param namesByHash the names of the keys that are to get the secrets, by hash
+     */
     static @Nullable Refused refuseTaken(TenantRecord tenant, Map<String, String> namesByHash, String field) {
         for (Key key : tenant.keyTable().candidatesFor(namesByHash.keySet())) {
             Key.Secret old = key.old();

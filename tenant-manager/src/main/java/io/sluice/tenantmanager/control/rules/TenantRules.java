@@ -18,7 +18,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How tenants and plans may change. */
+/**
+ * Decides the commands that create, change, suspend and permanently delete tenants, and that create and change plans.
+ */
 public final class TenantRules {
     private TenantRules() {}
 
@@ -48,9 +50,7 @@ public final class TenantRules {
                 put.tenant(),
                 "",
                 Plan.DEFAULT,
-                LimitSettings.NONE,
-                1,
-                false,
+                LimitSettings.NONE, /* weight= */ 1, /* suspended= */ false,
                 new TreeMap<>(),
                 new TreeMap<>(),
                 pending.timeMs(),
@@ -137,7 +137,11 @@ public final class TenantRules {
         return refused;
     }
 
-    /** Ends a tenant for good. @param groups those that are still in their shards */
+    /**
+     * Erases a tenant's groups, soft-deleted items and storage key.
+     *
+     * @param groups the groups that are still in their shards
+     */
     static void destroy(ChangeSet pending, TenantRecord tenant, Collection<GroupRecord> groups) {
         groups.forEach(group -> pending.deleteGroup(tenant, group));
         KeepingRules.eraseGroups(pending, tenant);
@@ -145,7 +149,7 @@ public final class TenantRules {
         pending.offboarding.add(state -> state.forget(tenant.id()));
     }
 
-    /** Frees the tenant's name, and leaves its data. */
+    /** Removes the tenant from the live tenants, which frees its name. Its data stays in the shards. */
     static @Nullable Refused remove(ChangeSet pending, TenantRecord tenant) {
         if (pending.state().offboarding().isProtected(tenant)) {
             return Refused.conflict(

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a deleted tenant returns, with its ids, keys, logins and placement. */
+/** Decides the undelete of a soft-deleted tenant, which gets back its ids, API keys, logins and placement. */
 final class UndeleteRules {
     private UndeleteRules() {}
 
@@ -34,7 +34,7 @@ final class UndeleteRules {
         TenantRecord named = deleted.record().withName(name);
         TreeMap<String, GroupRecord> groups = new TreeMap<>(named.groups());
         groups.replaceAll(
-                (same, group) -> GroupStorage.of(group.shard()) == GroupStorage.MEMORY ? anew(pending, group) : group);
+                (same, group) -> GroupStorage.of(group.shard()) == GroupStorage.MEMORY ? recreate(pending, group) : group);
         TenantRecord tenant = named.withGroups(groups, pending.timeMs());
         groups.values().forEach(group -> define(pending, tenant, group));
         pending.tenant = tenant;
@@ -54,7 +54,7 @@ final class UndeleteRules {
         if (state.tenants().size() >= Bounds.TENANTS) {
             return Refused.quota("", "this cluster holds its " + Bounds.TENANTS + " tenants: delete one first");
         }
-        // An imported copy has the same ones.
+        // An imported copy of the tenant may have the same access key ids.
         Set<String> own = accessKeyIds(tenant).collect(Collectors.toSet());
         return own.isEmpty()
                 ? null
@@ -73,16 +73,21 @@ final class UndeleteRules {
                 .map(Key.Signing::accessKeyId);
     }
 
-    /** Its shard has deleted the group, and never takes the same ids again. */
-    private static GroupRecord anew(ChangeSet pending, GroupRecord group) {
+    /**
+     * Recreates an in-memory group with new ids. Its shard has deleted the group, and never accepts the same ids again.
+     */
+    private static GroupRecord recreate(ChangeSet pending, GroupRecord group) {
         TreeMap<String, QueueRecord> queues = new TreeMap<>(group.queues());
         queues.replaceAll((name, queue) -> new QueueRecord(
-                        pending.nextId(), name, queue.options(), queue.labels(), pending.index(), false)
+                        pending.nextId(), name, queue.options(), queue.labels(), pending.index(), /* ready= */ false)
                 .withMergesInto(queue.mergesInto()));
-        return new GroupRecord(pending.nextId(), group.name(), group.form(), group.shard(), false, queues);
+        return new GroupRecord(pending.nextId(), group.name(), group.form(), group.shard(), /* ready= */ false, queues);
     }
 
-    /** Tells the shard the tenant's name, and repeats definitions whose confirmation found no tenant. */
+    /**
+     * Sends the tenant's name to the group's shard, and repeats the definitions that were confirmed while the tenant
+     * was deleted.
+     */
     private static void define(ChangeSet pending, TenantRecord tenant, GroupRecord group) {
         pending.defineGroup(tenant, group);
         group.queues().values().stream()

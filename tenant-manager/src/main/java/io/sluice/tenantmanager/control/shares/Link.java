@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's order to copy an offered stream into a queue of its own. Immutable.
+ * A link, by which a tenant copies another tenant's offered stream into a queue of its own. Immutable.
  *
  * @param slot the lowest number that no other link of the tenant had when this one was created
  * @param owner with {@code group} and {@code queue}, the source as the reader named it

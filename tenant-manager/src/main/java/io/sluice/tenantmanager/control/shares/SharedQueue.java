@@ -7,7 +7,7 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue at one end of a link. The id decides; the names are the last that the queue had. Immutable.
+ * Refers to the queue at one end of a link. The id identifies it; the names are the last ones that it had. Immutable.
  *
  * @param id of partition 0
  */

@@ -69,7 +69,7 @@ public final class Shares {
         }
     }
 
-    /** Returns the form in a snapshot: null while there is nothing, as in the formats before. */
+    /** Returns the content for a snapshot: null if there is none, as in earlier format versions. */
     public @Nullable Map<Long, TenantShares> image() {
         return byTenant.isEmpty() ? null : new TreeMap<>(byTenant);
     }

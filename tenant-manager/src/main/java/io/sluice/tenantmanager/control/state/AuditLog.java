@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest changes and refused attempts, by sequence.
+ * Stores the most recent audit records, ordered by their sequence numbers.
  *
- * <p>Operators and tenants each have an {@link AuditPool}, so nothing that tenants do displaces a record of an
- * operator. <i>Confined to:</i> written by the apply thread alone; read by any thread.
+ * <p>Operators and tenants each have an {@link AuditPool}, so no action of a tenant evicts a record of an operator.
+ * <i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
 final class AuditLog {
     private final ConcurrentSkipListMap<Long, AuditRecord> records = new ConcurrentSkipListMap<>();

@@ -14,8 +14,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Audit records that share a bound, and the choice of the record that gives way. An <i>owner</i> is a tenant or an
- * operator. An <i>attempt</i> is a request that was refused or changed nothing.
+ * A set of audit records with a size limit, which chooses the record to evict when it is full. An <i>owner</i> is a
+ * tenant or an operator. An <i>attempt</i> is a request that was refused or changed nothing. Fair eviction prefers
+ * repeats, attempts, the records of short-lived tenants, and then the owner with the most records.
  *
  * <p><i>Invariants:</i> the choice depends only on the stored records, so a replica that loaded a snapshot makes the
  * same one. <i>Confined to:</i> the apply thread.
@@ -35,7 +36,7 @@ final class AuditPool {
     /** Each list has the oldest record first, and none is empty. */
     private final Map<String, List<AuditRecord>> byOwner = new HashMap<>();
 
-    /** @param log gets and loses the records of this pool */
+    /** @param log the map of all records, to which this pool adds its own, and from which it removes them */
     AuditPool(Map<Long, AuditRecord> log, Function<AuditRecord, String> owner, int maxCount, int maxCountOfOwner) {
         this.log = log;
         this.owner = owner;
@@ -43,7 +44,7 @@ final class AuditPool {
         this.maxCountOfOwner = maxCountOfOwner;
     }
 
-    /** The oldest record gives way, as in the formats before {@code FAIR_AUDIT}. */
+    /** Adds a record and evicts the oldest one if needed, as in the format versions before {@code FAIR_AUDIT}. */
     void addInOrder(AuditRecord record) {
         List<AuditRecord> own = insert(record);
         if (own.size() > maxCountOfOwner) {
@@ -54,9 +55,9 @@ final class AuditPool {
     }
 
     /**
-     * Adds a change always, and an attempt only if there is room.
+     * Adds a record. A change evicts another record if needed, but an attempt is dropped if the pool is full.
      *
-     * @param act whether it happened in a data shard, so that it may have changed nothing
+     * @param act whether the action happened in a data shard, so that it may have changed nothing
      * @return whether the record was added
      */
     boolean addFairly(AuditRecord record, boolean act) {
@@ -103,7 +104,7 @@ final class AuditPool {
         return Collections.max(shares, MAX_THEN_OLDEST);
     }
 
-    /** Returns the records of its owner. */
+    /** Inserts a record, and returns all records of its owner. */
     private List<AuditRecord> insert(AuditRecord record) {
         log.put(record.sequence(), record);
         all.put(record.sequence(), record);

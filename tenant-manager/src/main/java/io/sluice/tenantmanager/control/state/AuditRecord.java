@@ -6,15 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change, or one refused attempt.
+ * One record of the audit log: a change, or a refused attempt.
  *
- * @param sequence 1, 2, 3 …
- * @param who name of the token
- * @param from remote address
+ * @param sequence counts the records from 1
+ * @param who the requester: an operator, {@link #KEY} with the name of an API key, or {@link #NODES}
+ * @param from the requester's remote address
  * @param action for example {@code put tenant}
- * @param target what it was about, for example {@code acme/orders}
+ * @param target the affected object, for example {@code acme:orders}
+ * @param what a summary of the changes
  * @param result {@code done}, {@code unchanged}, or why it was refused
- * @param makers see {@link KeyLineage}; null in the formats before {@code FAIR_AUDIT}
+ * @param makers see {@link KeyLineage}; null in the format versions before {@code FAIR_AUDIT}
  */
 public record AuditRecord(
         long sequence,
@@ -28,7 +29,7 @@ public record AuditRecord(
         @Nullable List<String> makers,
         @Nullable Long shortLivedMessages)
         implements ShortLived {
-    /** How {@code who} begins for a tenant's key. */
+    /** The prefix of {@code who} for a tenant's API key. */
     public static final String KEY = "key ";
 
     /** The value of {@code who} for changes that the nodes make by themselves. */
@@ -64,7 +65,10 @@ public record AuditRecord(
         return isAbout(tenant) || (target.equals(tenant) && ON_KEYS_AND_IMPORTS.contains(action));
     }
 
-    /** Whether it is about that tenant or something of it. A plan or a node may have the same name. */
+    /**
+     * Returns whether the record is about that tenant or one of its objects. It checks the action, because a plan or a
+     * node may have the same name.
+     */
     public boolean isAbout(String tenant) {
         return target.startsWith(tenant)
                 && (target.equals(tenant)
@@ -76,7 +80,10 @@ public record AuditRecord(
         return who.startsWith(KEY);
     }
 
-    /** Whether a tenant can cause it: with its key, or by having the nodes do something later, such as end a key. */
+    /**
+     * Returns whether the record belongs to the tenants' pool. A tenant causes it with an API key, or indirectly, as
+     * when the nodes expire its key.
+     */
     boolean countsForTenant() {
         return byKey()
                 || (who.equals(NODES) && (target.contains(":") || (makers != null && ON_TENANTS.contains(action))));
@@ -95,8 +102,8 @@ public record AuditRecord(
     }
 
     /**
-     * Its path in the tree by which the records of a tenant share their room: the makers of its key, the key, an empty
-     * name for the key's own records, and the action. No path is the start of another.
+     * Returns the record's path in the tree by which a tenant's records share their capacity: the creators of its API
+     * key, the key, an empty name for the key's own records, and the action. No path is a prefix of another.
      */
     List<String> share() {
         List<String> path = new ArrayList<>(makers == null ? List.of() : makers);
@@ -106,7 +113,10 @@ public record AuditRecord(
         return path;
     }
 
-    /** Whose key it was, or which tenant it may be {@linkplain #isAbout about}. */
+    /**
+     * Returns the first part of the target: the tenant of the API key, or the tenant that it may be
+     * {@linkplain #isAbout about}.
+     */
     public String tenant() {
         return tenantIn(target);
     }

@@ -21,28 +21,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a tenant has in data shards beside its definitions, as the proposer of a command saw it. It is logged with the
- * command, so all replicas decide alike, and concurrent definitions cannot pass a bound together.
+ * Counts a tenant's temporary queues and undeclared subscriptions, which clients have created in the data shards, as
+ * the proposer of a command saw them. The counts are logged with the command. So all replicas check the quotas alike,
+ * and concurrent definitions cannot exceed a quota together.
  *
- * @param subscriptions those that no definition declares
+ * @param localQueues the number of temporary queues
+ * @param subscriptions the number of subscriptions that no definition declares
  * @param mostSubscriptions the proposer's {@code groups.maxSubscriptionsPerTenant}
  */
 public record ClientMade(int localQueues, long subscriptions, int mostSubscriptions) {
 
-    /** Null if the command needs none, or the cluster cannot log it yet. */
+    /** Returns the counts for a command, or null if it needs none or the cluster's format version cannot log them. */
     public static @Nullable ClientMade of(ControlCommand command, ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
                 || NamedQueues.of(command).findAny().isEmpty() && !(command instanceof KeepingCommand.UndeleteItem)) {
             return null;
         }
         TenantRecord tenant = state.tenant(command.target().split(":", 2)[0]);
-        // Read before the counts: what is confirmed by now is in them. Anything else may count twice for a moment.
+        // This is read before the shards' counts, so that they include all that is confirmed. Other subscriptions may
+        // briefly count twice.
         long confirmed = tenant == null ? 0 : confirmedSubscriptions(state, tenant);
         return shards.census(tenant == null ? 0 : tenant.id())
-                .map(held -> new ClientMade(
-                        held.counts().localQueues(),
-                        Math.max(0, held.counts().subscriptions() - confirmed),
-                        held.mostSubscriptions()))
+                .map(census -> new ClientMade(
+                        census.counts().localQueues(),
+                        Math.max(0, census.counts().subscriptions() - confirmed),
+                        census.mostSubscriptions()))
                 .orElse(null);
     }
 
@@ -55,7 +58,10 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
                 .sum();
     }
 
-    /** Refuses only what adds to a count, so a tenant beyond a bound can make any other change. */
+    /**
+     * Checks the quotas of queues and subscriptions. It refuses only additions, so a tenant over a quota can make any
+     * other change.
+     */
     public @Nullable Refused check(ControlState state, TenantRecord after) {
         TenantRecord before = state.tenant(after.name());
         Map<Long, QueueRecord> had =
@@ -91,7 +97,10 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
         return tenant.homeGroups().values().stream().flatMap(group -> group.queues().values().stream());
     }
 
-    /** Nothing is subtracted: a subscription stays in its shard when it is taken out of the definition. */
+    /**
+     * Returns the weighted number of subscriptions that a definition adds. Nothing is subtracted, because a
+     * subscription stays in its shard when it is removed from the definition.
+     */
     private static long added(QueueRecord queue, @Nullable QueueRecord before) {
         if (queue.form() == GroupForm.WORK || queue.equals(before)) {
             return 0;

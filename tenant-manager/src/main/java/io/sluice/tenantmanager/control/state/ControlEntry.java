@@ -4,12 +4,12 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command as it stands in the control log.
+ * One entry of the control log: a command with its time and its requester.
  *
- * @param timeMs the cluster's time as the proposer knows it; machine time never goes back
- * @param who name of the token
- * @param from remote address
- * @param requestId tells the proposer which outcome is its own; unique in the cluster
+ * @param timeMs the cluster's time at the proposer; machine time ignores it if it is earlier
+ * @param who the requester, as in {@link AuditRecord#who}
+ * @param from the requester's remote address
+ * @param requestId lets the proposer recognize its own entry; unique in the cluster
  */
 public record ControlEntry(
         long timeMs,

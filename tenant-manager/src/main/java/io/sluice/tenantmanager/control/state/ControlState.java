@@ -36,10 +36,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the control shard holds: maps of immutable values.
+ * The replicated state of the control shard: tenants, plans, nodes, open tasks and the audit log, as maps of immutable
+ * values.
  *
- * <p><i>Invariants:</i> {@link #verify()}. <i>Confined to:</i> written by the apply thread alone; read by any thread,
- * which sees each value whole but two values perhaps of different moments.
+ * <p><i>Invariants:</i> see {@link #verify()}. <i>Confined to:</i> written by the apply thread alone. Any thread may
+ * read it, and sees each value whole, but two values may be from different moments.
  */
 public final class ControlState {
     private final ConcurrentSkipListMap<String, TenantRecord> tenants = new ConcurrentSkipListMap<>();
@@ -54,7 +55,7 @@ public final class ControlState {
     private final UsageIndex usage = new UsageIndex();
     private final Offboarding offboarding = new Offboarding();
     private final Shares shares = new Shares();
-    private volatile Counters counters = new Counters(0, 0, 0, 0);
+    private volatile Counters counters = new Counters(/* lastIndex= */ 0, /* timeMs= */ 0, /* auditSequence= */ 0, /* placed= */ 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
     private volatile Placements placements = Placements.NONE;
     private volatile @Nullable RecordBackup lastBackup;
@@ -68,7 +69,7 @@ public final class ControlState {
      * @param lastIndex of the last entry applied
      * @param timeMs machine time
      * @param auditSequence of the last audit record
-     * @param placed number of groups ever placed: the next goes to {@code placed mod shards}
+     * @param placed the number of groups that were ever placed in round-robin order; it selects the next shard
      */
     public record Counters(long lastIndex, long timeMs, long auditSequence, long placed) {}
 
@@ -115,12 +116,12 @@ public final class ControlState {
         return tasks.get(id);
     }
 
-    /** What data shards still have to confirm, in order. */
+    /** Returns the tasks that data shards have yet to confirm, in order. */
     public NavigableMap<Long, ShardTask> tasks() {
         return java.util.Collections.unmodifiableNavigableMap(tasks);
     }
 
-    /** The newest changes, by sequence. */
+    /** Returns the audit records, by sequence number. */
     public NavigableMap<Long, AuditRecord> audit() {
         return audit.records();
     }
@@ -188,7 +189,10 @@ public final class ControlState {
         imports = changed;
     }
 
-    /** Goes through all keys, also those that may be undeleted, alone or with their tenant. */
+    /**
+     * Returns whether a signing key has this access key id. It scans all keys, including soft-deleted ones and those of
+     * soft-deleted tenants.
+     */
     public boolean hasAccessKeyId(String id) {
         Stream<Key> ofTenants = Stream.concat(
                         tenants.values().stream(),
@@ -207,12 +211,12 @@ public final class ControlState {
         placements = changed;
     }
 
-    /** Machine time: that of the last entry, or of one before that was later. */
+    /** Returns the machine time, which is the latest time of all applied entries. */
     public long timeMs() {
         return counters.timeMs();
     }
 
-    /** Log index of the entry that gave out this id. */
+    /** Returns the log index of the entry that created this id. */
     public static long indexOf(long id) {
         return id >>> 16;
     }
@@ -222,7 +226,7 @@ public final class ControlState {
         return counters.lastIndex();
     }
 
-    /** Grows with each change. */
+    /** Returns a number that increases with each entry. */
     public long changes() {
         return counters.lastIndex();
     }
@@ -231,7 +235,7 @@ public final class ControlState {
         return counters;
     }
 
-    /** The tenant's limits with its plan's below. */
+    /** Returns the limits of the tenant's plan, overridden by the tenant's own. */
     public LimitSettings effectiveLimits(TenantRecord tenant) {
         Plan plan = plans.get(tenant.plan());
         return plan == null ? tenant.limits() : plan.limits().with(tenant.limits());
@@ -274,7 +278,7 @@ public final class ControlState {
         }
     }
 
-    /** That account, or the next one that no tenant has. */
+    /** Returns this account number if it is free, and otherwise the next free one. */
     public long freeAccount(long wanted) {
         long account = wanted;
         while (accounts.contains(account) || offboarding.find(account) != null) {
@@ -299,7 +303,10 @@ public final class ControlState {
         recordAt(counters.timeMs(), entry, what, result);
     }
 
-    /** For what happened outside the log, while its time stood still. */
+    /**
+     * Adds an audit record with an explicit time, for an action that happened outside the log while machine time stood
+     * still.
+     */
     public void recordAt(long timeMs, ControlEntry entry, String what, String result) {
         Counters c = counters;
         long sequence = c.auditSequence() + 1;
@@ -329,7 +336,7 @@ public final class ControlState {
         audit.mark(which, shortLivedMessages);
     }
 
-    /** Takes a record of an archive under its own sequence, unless this log is past that. */
+    /** Adds an archived audit record under its own sequence number, unless the audit log has passed that number. */
     public void restore(AuditRecord record) {
         Counters c = counters;
         if (record.sequence() > c.auditSequence()) {
@@ -342,7 +349,7 @@ public final class ControlState {
         return text.length() <= Bounds.AUDIT_TEXT_CHARS ? text : text.substring(0, Bounds.AUDIT_TEXT_CHARS) + "…";
     }
 
-    /** Everything at this moment, by reference. Called on the apply thread. */
+    /** Captures the current state for a snapshot, without copying its immutable values. Called on the apply thread. */
     public Image image() {
         return new Image(
                 counters,
@@ -364,7 +371,8 @@ public final class ControlState {
     }
 
     public void load(Image image) {
-        // First, as for an entry: other threads tell by the index that the state is changing.
+        // The counters change first, as for an entry, because other threads detect by the index that the state is
+        // changing.
         counters = image.counters();
         usage.load(image.usage());
         tenants.clear();
@@ -389,7 +397,10 @@ public final class ControlState {
         hasUsedCompression = Boolean.TRUE.equals(image.hasUsedCompression());
     }
 
-    /** @param placements and what follows: null while there are none, as in the formats before them */
+    /**
+     * The content of a snapshot. Each nullable component is null while it is empty, as in the format versions before
+     * it.
+     */
     public record Image(
             Counters counters,
             List<TenantRecord> tenants,
@@ -408,7 +419,11 @@ public final class ControlState {
             @Nullable Boolean hasUsedCompression,
             @Nullable Map<Long, TenantShares> shares) {}
 
-    /** Checks what always holds. @throws IllegalStateException with what does not */
+    /**
+     * Checks the invariants.
+     *
+     * @throws IllegalStateException with the one that is violated
+     */
     public void verify() {
         Set<Long> ids = new HashSet<>();
         Set<Long> known = new HashSet<>();
@@ -471,7 +486,7 @@ public final class ControlState {
         }
     }
 
-    /** Whether the format in force in the cluster has the feature. */
+    /** Returns whether the cluster's current format version has the feature. */
     public boolean has(FormatFeature feature) {
         return feature.isIn(cluster().version());
     }

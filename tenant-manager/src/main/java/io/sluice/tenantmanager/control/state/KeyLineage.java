@@ -6,12 +6,15 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the keys that made a key, so that a key gains no room in the audit log by making others. Pure. */
+/**
+ * Finds the chain of API keys that created an API key. The audit log charges a key's records to its creators too, so a
+ * key gains no capacity there by creating other keys. It changes no state.
+ */
 final class KeyLineage {
-    /** In the place of a maker that was revoked or cannot be told. No key has such a name. */
+    /** Stands for a creator that was revoked or cannot be determined. No API key has such a name. */
     private static final String UNKNOWN = "(unknown)";
 
-    /** In the place of the maker of a rule for JWTs or certificates. */
+    /** Stands for the creator of a login rule for JWTs or certificates. */
     private static final String RULES = "(rules)";
 
     private static final int MAX_FOLLOWED = 16;
@@ -19,7 +22,10 @@ final class KeyLineage {
 
     private KeyLineage() {}
 
-    /** The makers of the key that {@code who} names, from the one that an operator made; empty for anybody else. */
+    /**
+     * Returns the creators of the API key that {@code who} names, beginning with the key that an operator created. It
+     * is empty for operators and nodes.
+     */
     static List<String> makers(@Nullable TenantRecord tenant, String who) {
         if (tenant == null || !who.startsWith(AuditRecord.KEY)) {
             return List.of();
@@ -46,7 +52,10 @@ final class KeyLineage {
         return makers.stream().limit(MAX_KEPT).toList();
     }
 
-    /** A key that has rotated its own secret knows its maker as long as it has the old one. */
+    /**
+     * Returns the name of the key's creator. A key that has rotated its own secret has that name only in its old
+     * secret.
+     */
     private static String makerOf(Key key) {
         return key.secrets()
                 .map(Key.Secret::madeBy)

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which entries of the control log hold the usage records of each hour, in 32 bytes for each entry.
+ * Maps each hour to the entries of the control log that contain its usage records. It takes 32 bytes for each entry.
  *
  * <p><i>Invariants:</i> an hour's array is never changed, and is sorted by log index. <i>Confined to:</i> written by
  * the apply thread alone; read by any thread.
@@ -23,13 +23,13 @@ public final class UsageIndex {
     /** Whole calendar months that are kept before the current one. */
     private static final int KEPT_MONTHS = 13;
 
-    // The numbers of a block, after its log index.
+    // The offsets of a block's numbers in an hour's array. The block's log index is at offset 0.
     private static final int FIRST_TENANT = 1;
     private static final int LAST_TENANT = 2;
     private static final int BYTES = 3;
     private static final int WIDTH = 4;
 
-    /** About what an entry takes beside its rows. */
+    /** The approximate size of an entry without its rows. */
     private static final int ENTRY_BYTES = 256;
 
     private volatile ConcurrentSkipListMap<Long, long[]> hours = new ConcurrentSkipListMap<>();
@@ -89,7 +89,7 @@ public final class UsageIndex {
         return IntStream.range(0, blocks.length / WIDTH).map(block -> block * WIDTH);
     }
 
-    /** Null while it is empty, so that earlier releases can read the snapshot. */
+    /** Returns the content for a snapshot: null while it is empty, so that earlier releases can read the snapshot. */
     @Nullable
     Map<Long, long[]> image() {
         return hours.isEmpty() ? null : new TreeMap<>(hours);

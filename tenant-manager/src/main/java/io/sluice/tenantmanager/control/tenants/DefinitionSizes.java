@@ -7,14 +7,14 @@ import io.sluice.tenantmanager.control.identity.Key;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** About the heap that a tenant's definitions take. Pure. */
+/** Estimates the heap that a tenant's definitions take, in the control state and in the data shards. */
 public final class DefinitionSizes {
     private static final int TENANT_BYTES = 4_000;
     private static final int GROUP_BYTES = 600;
     private static final int QUEUE_BYTES = 400;
     private static final int KEY_BYTES = 800;
     private static final int TEXT_BYTES = 70;
-    /** A permission or an authority is kept as text, and parsed. */
+    /** The factor for a permission or a certificate authority, which is stored both as text and in parsed form. */
     private static final int PARSED = 4;
 
     private static final int GROUP_IN_SHARD_BYTES = 7_200;
@@ -24,7 +24,7 @@ public final class DefinitionSizes {
 
     private DefinitionSizes() {}
 
-    /** In the control state and the directory. */
+    /** Estimates a tenant's heap in the control state and the directory. */
     public static long inControl(TenantRecord tenant) {
         return TENANT_BYTES
                 + tenant.keyTable().totals().heapBytes()
@@ -60,7 +60,7 @@ public final class DefinitionSizes {
         return bytes;
     }
 
-    /** A forecast. The shards charge what they really hold. */
+    /** Estimates a tenant's heap in the data shards in advance. The shards later charge their real use. */
     public static long inShards(TenantRecord tenant) {
         return inShards(tenant.groups().values());
     }
@@ -82,7 +82,7 @@ public final class DefinitionSizes {
         return bytes;
     }
 
-    /** Of all labels, declared subscriptions and their selectors and modes. */
+    /** Returns the size of all labels and declared subscriptions, with their selectors and modes. */
     public static long textBytes(TenantRecord tenant) {
         return tenant.groups().values().stream()
                 .flatMap(group -> group.queues().values().stream())

@@ -8,13 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue, a group or a subscription in its grace period. Its shards still hold it. Immutable.
+ * A soft-deleted queue, group or subscription. Its shards store its data until its grace period ends. Immutable.
  *
  * @param id the control index of its deletion
  * @param queue empty for a group
- * @param parts the home group, then its siblings; for a queue, each has only that queue and may have moved since
- * @param contents null if a shard did not answer
- * @param subscription null unless it is a subscription; the queue then lives, or is a deleted item too
+ * @param parts the home group, followed by its siblings. For a queue, each contains only that queue, and may have moved
+ *     since
+ * @param contents null if a shard did not respond
+ * @param subscription null unless the item is a subscription; its queue is then live, or is soft-deleted too
  */
 public record DeletedItem(
         long id,
@@ -50,7 +51,7 @@ public record DeletedItem(
         return isGroup() ? "group " + home().name() : "queue " + home().name() + "/" + queue;
     }
 
-    /** Of a deleted queue, in one of its parts. */
+    /** Returns the item's queue in one of its parts. */
     public QueueRecord queueIn(GroupRecord part) {
         return Objects.requireNonNull(part.queues().get(queue));
     }
@@ -59,7 +60,7 @@ public record DeletedItem(
         return new DeletedItem(id, tenantId, queue, others, deletedMs, deletedBy, eraseMs, contents, subscription);
     }
 
-    /** Of a subscription whose queue returns under another name. */
+    /** Returns this subscription's item after its queue was undeleted under another name. */
     public DeletedItem inQueue(String name) {
         List<GroupRecord> renamed = parts.stream()
                 .map(part -> part.withQueues(new TreeMap<>(Map.of(name, queueIn(part)))))

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deleted queues, groups and subscriptions of all tenants.
+ * Stores the soft-deleted queues, groups and subscriptions of all tenants.
  *
- * <p><i>Invariants:</i> the group of a deleted queue lives or is kept. <i>Confined to:</i> written by the apply thread
- * alone; read by any thread.
+ * <p><i>Invariants:</i> the group of a soft-deleted queue is live or soft-deleted. <i>Confined to:</i> written by the
+ * apply thread alone; read by any thread.
  */
 public final class DeletedItems {
     private final Map<Long, NavigableMap<Long, DeletedItem>> byTenant = new ConcurrentSkipListMap<>();
@@ -23,7 +23,7 @@ public final class DeletedItems {
     private final Set<Long> keptIds = ConcurrentHashMap.newKeySet();
     private final AtomicLong heapBytes = new AtomicLong();
 
-    /** By id. */
+    /** Returns a tenant's soft-deleted items, by id. */
     public NavigableMap<Long, DeletedItem> of(long tenantId) {
         return Collections.unmodifiableNavigableMap(byTenant.getOrDefault(tenantId, Collections.emptyNavigableMap()));
     }
@@ -56,7 +56,7 @@ public final class DeletedItems {
         return byTenant.isEmpty();
     }
 
-    /** About the heap of these records. */
+    /** Returns the estimated heap of these records. */
     public long heapBytes() {
         return heapBytes.get();
     }
@@ -100,7 +100,7 @@ public final class DeletedItems {
         }
     }
 
-    /** Puts off the end of every grace period. */
+    /** Extends every grace period. */
     public void keepLonger(long moreMs) {
         load(all().stream()
                 .map(item -> new DeletedItem(

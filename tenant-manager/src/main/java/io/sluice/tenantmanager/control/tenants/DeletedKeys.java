@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kept keys of all tenants. No login, definition or export sees them, since no {@link TenantRecord} has them.
+ * Stores the soft-deleted API keys of all tenants. No login, definition or export sees them, because they are in no
+ * {@link TenantRecord}.
  *
  * <p><i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
@@ -21,12 +22,12 @@ public final class DeletedKeys {
     private final Map<Long, NavigableMap<Long, KeptKey>> byTenant = new ConcurrentSkipListMap<>();
     private final AtomicLong heapBytes = new AtomicLong();
 
-    /** By id. */
+    /** Returns a tenant's soft-deleted API keys, by id. */
     public NavigableMap<Long, KeptKey> of(long tenantId) {
         return Collections.unmodifiableNavigableMap(byTenant.getOrDefault(tenantId, Collections.emptyNavigableMap()));
     }
 
-    /** The oldest deletion first. */
+    /** Returns a tenant's soft-deleted API keys of this name, the oldest deletion first. */
     public List<KeptKey> named(long tenantId, String name) {
         return of(tenantId).values().stream()
                 .filter(kept -> kept.key().name().equals(name))
@@ -34,9 +35,9 @@ public final class DeletedKeys {
     }
 
     /**
-     * The living and the kept keys that a final revocation ends.
+     * Returns the live and soft-deleted API keys that a permanent revocation of this name ends.
      *
-     * @param made also the keys that were made with these, those made with them, and so on
+     * @param made whether to include the keys that were created with them, transitively
      */
     public Set<Key> endedBy(TenantRecord tenant, String name, boolean made, List<Long> sparedIds) {
         Set<Key> named = new LinkedHashSet<>();
@@ -90,7 +91,7 @@ public final class DeletedKeys {
         }
     }
 
-    /** Puts off the end of every grace period. */
+    /** Extends every grace period. */
     public void keepLonger(long moreMs) {
         all().forEach(kept -> put(kept.keptLonger(moreMs)));
     }

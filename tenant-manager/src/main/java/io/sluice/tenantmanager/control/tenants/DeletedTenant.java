@@ -5,10 +5,10 @@ import io.sluice.tenantmanager.control.identity.SignInProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant in its grace period. Its groups on disk are still in their shards. Immutable.
+ * A soft-deleted tenant. Its groups on disk stay in their shards until its grace period ends. Immutable.
  *
- * @param contents at its deletion; null if a shard did not answer
- * @param signIn the provider at its deletion, with only the grants for this tenant
+ * @param contents its messages at the deletion; null if a shard did not respond
+ * @param signIn the sign-in provider at the deletion, with only the grants for this tenant
  * @param dedicatedShard -1 if it had none
  * @param terms null if it was deleted before {@code KEPT_GRACE}
  */

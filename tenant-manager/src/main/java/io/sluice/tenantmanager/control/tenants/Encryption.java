@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encryption at rest, as the control shard holds it. Immutable.
+ * The control shard's state for encryption at rest. Immutable.
  *
  * @param enabled whether new bodies are encrypted; the keys stay when it is switched off
  * @param keys storage keys by tenant id

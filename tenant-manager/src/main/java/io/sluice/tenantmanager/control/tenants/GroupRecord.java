@@ -19,7 +19,9 @@ public record GroupRecord(
         queues = Collections.unmodifiableSortedMap(new TreeMap<>(queues));
     }
 
-    /** Whether it holds further {@link Partitions} of another group's queues. */
+    /**
+     * Returns whether this is a sibling group, which contains further {@link Partitions} of its home group's queues.
+     */
     public boolean holdsPartitions() {
         return Partitions.isSibling(name);
     }

@@ -5,7 +5,8 @@ import io.sluice.tenantmanager.control.limits.LimitRule;
 import java.util.List;
 
 /**
- * A revoked key in its grace period. Its secrets open nothing until it is undeleted. Immutable.
+ * A soft-deleted API key: one that was revoked with a grace period. Its secrets are invalid unless it is undeleted.
+ * Immutable.
  *
  * @param id the control index of its revocation
  * @param rules the limit rules that its tenant had set for it; the operator's stay in place, dormant
@@ -14,7 +15,7 @@ public record KeptKey(
         long id, long tenantId, Key key, List<LimitRule> rules, long deletedMs, String deletedBy, long eraseMs) {
     private static final int BYTES_PER_RECORD = 300;
 
-    /** The grace period ends no later than the key would have. */
+    /** Returns the end of the grace period, which is no later than the key's own expiry. */
     public long untilMs() {
         return Math.min(eraseMs, key.expiresMs());
     }

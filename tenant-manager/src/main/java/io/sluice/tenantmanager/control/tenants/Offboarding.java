@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protected tenants, deleted tenants, groups, queues and keys in their grace period, and the receipts of purges.
+ * The part of the control state that concerns deletion: the protected tenants, the soft-deleted tenants, items and API
+ * keys, and the receipts of purges. In its names, <em>kept</em> means soft-deleted.
  *
  * <p><i>Confined to:</i> written by the apply thread alone; read by any thread.
  */
@@ -32,7 +33,11 @@ public final class Offboarding {
     private final DeletedItems items = new DeletedItems();
     private final DeletedKeys keys = new DeletedKeys();
 
-    /** The form in a snapshot. @param items and what follows: null while there are none, as in earlier formats */
+    /**
+     * The content in a snapshot.
+     *
+     * @param items null while there are none, as in earlier format versions; so is {@code keys}
+     */
     public record Stored(
             List<Long> protectedIds,
             Map<Long, DeletedTenant> kept,
@@ -53,7 +58,7 @@ public final class Offboarding {
         return protectedIds.contains(tenant.id());
     }
 
-    /** By tenant id. */
+    /** Returns the soft-deleted tenants, by id. */
     public NavigableMap<Long, DeletedTenant> kept() {
         return Collections.unmodifiableNavigableMap(kept);
     }
@@ -80,17 +85,20 @@ public final class Offboarding {
         return messages;
     }
 
-    /** Whether a tenant that a directory lacks still has its groups: it is kept, or was just undeleted. */
+    /**
+     * Returns whether a tenant that a directory lacks still has its groups, because it is soft-deleted or was just
+     * undeleted.
+     */
     public boolean mayReturn(long tenantId) {
         return kept.containsKey(tenantId) || undeletedMs.containsKey(tenantId);
     }
 
-    /** Before this time, its name may have meant another tenant. */
+    /** Returns when the tenant got its name. Before that time, the name may have belonged to another tenant. */
     public long namedSinceMs(TenantRecord tenant) {
         return undeletedMs.getOrDefault(tenant.id(), tenant.createdMs());
     }
 
-    /** By sequence. */
+    /** Returns the receipts of purges, by sequence number. */
     public NavigableMap<Long, PurgeReceipt> receipts() {
         return Collections.unmodifiableNavigableMap(receipts);
     }
@@ -127,7 +135,7 @@ public final class Offboarding {
         }
     }
 
-    /** Null while there is nothing, as in the formats before. */
+    /** Returns the content for a snapshot: null if there is none, as in earlier format versions. */
     public @Nullable Stored image() {
         Stored image = new Stored(
                 List.copyOf(protectedIds),
@@ -139,7 +147,7 @@ public final class Offboarding {
         return image.equals(EMPTY) ? null : image;
     }
 
-    /** Adds before it removes, since {@link #mayReturn} is asked meanwhile. */
+    /** Loads a snapshot. It adds before it removes, because other threads call {@link #mayReturn} meanwhile. */
     public void load(@Nullable Stored stored) {
         Stored image = Objects.requireNonNullElse(stored, EMPTY);
         undeletedMs.putAll(image.undeletedMs());

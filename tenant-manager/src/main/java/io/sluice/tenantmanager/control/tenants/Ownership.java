@@ -2,13 +2,15 @@ package io.sluice.tenantmanager.control.tenants;
 
 import org.jspecify.annotations.Nullable;
 
-/** The team that answers for a tenant, and how to reach it. Both are free text, and empty if not given. Immutable. */
+/**
+ * The team that is responsible for a tenant, and its contact. Both are free text, and empty if not given. Immutable.
+ */
 public record Ownership(String owner, String contact) {
     public static final Ownership NONE = new Ownership("", "");
 
     private static final int MAX_CHARACTERS = 200;
 
-    /** A null keeps that text. */
+    /** Returns a copy with new texts. Null leaves a text unchanged. */
     public Ownership with(@Nullable String newOwner, @Nullable String newContact) {
         return new Ownership(newOwner == null ? owner : newOwner, newContact == null ? contact : newContact);
     }
@@ -23,7 +25,10 @@ public record Ownership(String owner, String contact) {
                 : null;
     }
 
-    /** Fixed ranges, since the character classes of Java differ between its versions, and replicas must agree. */
+    /**
+     * Returns whether a character is forbidden. The ranges are fixed, because Java's character classes differ between
+     * its versions and replicas must agree.
+     */
     private static boolean isControl(int c) {
         boolean breaksOrTurnsLine = (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
         boolean halfOfPair = c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE;

@@ -3,9 +3,9 @@ package io.sluice.tenantmanager.control.tenants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stays of a tenant that was purged. Immutable.
+ * The record that remains of a purged tenant: who deleted and purged it, when, and how much it contained. Immutable.
  *
- * @param contents null if its shards never answered
+ * @param contents null if its shards never responded
  */
 public record PurgeReceipt(
         long sequence,

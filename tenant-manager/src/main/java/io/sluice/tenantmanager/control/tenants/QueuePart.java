@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.control.tenants;
 import io.sluice.protocol.Partitions;
 import java.util.List;
 
-/** One partition of a queue, with the group that holds it. A queue without partitions is its only part. */
+/** One partition of a queue, with the group that contains it. A queue without partitions has one part. */
 public record QueuePart(GroupRecord group, QueueRecord queue) {
     public int number() {
         return Math.max(0, Partitions.numberIn(group.name()));

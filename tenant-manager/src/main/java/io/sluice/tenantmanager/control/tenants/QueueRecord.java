@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A queue's definition.
  *
  * @param id never reused
- * @param labels what protocols keep about it, and nothing here reads; data shards do not know them
+ * @param labels data that protocol adapters store with the queue. The tenant manager does not interpret it, and data
+ *     shards do not get it
  * @param revision control index of the command that defined it last
  * @param ready whether its shard confirmed that it exists
  * @param importedId the {@link #lastingId} that a stream had before it was imported; null for other queues
@@ -55,8 +56,8 @@ public record QueueRecord(
     }
 
     /**
-     * Identifies a stream to those who store its offsets. An import keeps it. It is a hash, since another cluster
-     * counts through the same queue ids.
+     * Returns the id by which clients that store offsets identify a stream. An import preserves it. It is a hash,
+     * because another cluster uses the same sequence of queue ids.
      */
     public long lastingId(long tenantId) {
         return importedId != null ? importedId : mix(mix(mix(tenantId) + id) + name.hashCode());
@@ -90,12 +91,12 @@ public record QueueRecord(
         return options.get(QueueOption.FORM);
     }
 
-    /** Their filters by name. */
+    /** Returns the filter of each declared subscription, by its name. */
     public SortedMap<String, String> declaredSubscriptions() {
         return options.get(QueueOption.SUBSCRIPTIONS).entries();
     }
 
-    /** Of a declared subscription. */
+    /** Returns the selector of a declared subscription. */
     public Selector selector(String subscription) {
         return Selector.parse(options.get(QueueOption.SELECTORS).entries().getOrDefault(subscription, ""));
     }
@@ -107,7 +108,7 @@ public record QueueRecord(
     }
 
     public QueueRecord asReady() {
-        return ready ? this : new QueueRecord(id, name, options, labels, revision, true, importedId, mergesInto);
+        return ready ? this : new QueueRecord(id, name, options, labels, revision, /* ready= */ true, importedId, mergesInto);
     }
 
     public QueueRecord withOptions(QueueOptions changed, long changedAt) {

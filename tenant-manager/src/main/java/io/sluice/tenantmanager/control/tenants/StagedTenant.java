@@ -4,9 +4,9 @@ import io.sluice.tenantmanager.control.identity.Key;
 import java.util.List;
 
 /**
- * A tenant whose import has begun. Immutable.
+ * A tenant whose import has begun, and that clients cannot see yet. Immutable.
  *
- * @param node that reads the archive
+ * @param node the node that reads the archive
  */
 public record StagedTenant(TenantRecord tenant, String node, long sinceMs) {
     public StagedTenant withKeys(List<Key> more) {

@@ -1,6 +1,6 @@
 package io.sluice.tenantmanager.control.tenants;
 
-/** What the queues of a tenant hold, as their shards counted it. */
+/** The messages and bytes in a tenant's queues, as their shards counted them. */
 public record TenantContents(long messages, long bytes) {
     public static final TenantContents NONE = new TenantContents(0, 0);
 

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a tenant, in the order of their names. Immutable. A change copies two flat arrays and visits only the
- * keys that it concerns, so it stays cheap for a fleet of devices.
+ * An immutable map of a tenant's API keys, sorted by name. A change copies two flat arrays and reads only the keys that
+ * it affects, so it stays cheap for a large fleet of devices.
  */
 public final class TenantKeys extends AbstractMap<String, Key> {
     private final Key[] sorted;
@@ -29,9 +29,9 @@ public final class TenantKeys extends AbstractMap<String, Key> {
 
     private final Totals totals;
 
-    /** @param lasting keys that neither expire nor are of devices */
+    /** @param lasting the number of keys that neither expire nor are device keys */
     public record Totals(int lasting, int expiring, int devices, int signing, long heapBytes) {
-        private static final Totals NONE = new Totals(0, 0, 0, 0, 0);
+        private static final Totals NONE = new Totals(/* lasting= */ 0, /* expiring= */ 0, /* devices= */ 0, /* signing= */ 0, /* heapBytes= */ 0);
 
         private Totals plus(Key key, int times) {
             return new Totals(
@@ -59,7 +59,7 @@ public final class TenantKeys extends AbstractMap<String, Key> {
         return totals;
     }
 
-    /** These replace the keys of their names. */
+    /** Returns a copy with these keys, which replace any keys of the same names. */
     public TenantKeys with(Collection<Key> keys) {
         return change(keys, true);
     }
@@ -77,7 +77,7 @@ public final class TenantKeys extends AbstractMap<String, Key> {
         int from = 0;
         int count = 0;
         for (Key key : changes.values()) {
-            int at = place(key.name());
+            int at = lowerBound(key.name());
             System.arraycopy(sorted, from, next, count, at - from);
             System.arraycopy(fingerprints, from, prints, count, at - from);
             count += at - from;
@@ -110,8 +110,9 @@ public final class TenantKeys extends AbstractMap<String, Key> {
     }
 
     /**
-     * The keys that have a secret with one of these hashes, and a few others, in the order of their names. It visits no
-     * key: visiting those of a fleet would hold up the control thread, which all tenants share, for milliseconds.
+     * Returns the keys that have a secret with one of these hashes, and a few false positives, sorted by name. It scans
+     * only the fingerprints. Reading all keys of a fleet would block the control thread, which all tenants share, for
+     * milliseconds.
      */
     public List<Key> candidatesFor(Collection<String> hashes) {
         BitSet wanted = new BitSet(1 << Character.SIZE);
@@ -126,7 +127,7 @@ public final class TenantKeys extends AbstractMap<String, Key> {
     }
 
     /** The index of the first key whose name is not before this one. */
-    private int place(String name) {
+    private int lowerBound(String name) {
         int low = 0;
         int high = sorted.length;
         while (low < high) {
@@ -144,7 +145,9 @@ public final class TenantKeys extends AbstractMap<String, Key> {
         return index < sorted.length && sorted[index].name().equals(name);
     }
 
-    /** Tells each key that is not the same in {@code later}: as it is here, and as it is there. Null means absent. */
+    /**
+     * Passes each key that differs in {@code later} to the visitor, with its old and its new value. Null means absent.
+     */
     public void forEachDifference(TenantKeys later, BiConsumer<@Nullable Key, @Nullable Key> visitor) {
         int here = 0;
         int there = 0;
@@ -161,9 +164,9 @@ public final class TenantKeys extends AbstractMap<String, Key> {
         }
     }
 
-    /** Those whose names follow this one. */
+    /** Returns the keys whose names sort after this one. */
     public Stream<Key> after(String name) {
-        int at = place(name);
+        int at = lowerBound(name);
         return Arrays.stream(sorted, isAt(at, name) ? at + 1 : at, sorted.length);
     }
 
@@ -180,7 +183,7 @@ public final class TenantKeys extends AbstractMap<String, Key> {
 
     @Override
     public @Nullable Key get(Object name) {
-        int at = place(name.toString());
+        int at = lowerBound(name.toString());
         return isAt(at, name.toString()) ? sorted[at] : null;
     }
 

@@ -17,14 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant with everything it has. Immutable: a change makes another.
+ * A tenant's stored definition, with its limits, API keys, groups and queues. Immutable.
  *
  * @param id never reused
- * @param account 12 digits at random, which tell clients of AWS protocols nothing of the id; never changed
- * @param limits its own settings, which go over its plan's
- * @param weight share in the fair append, 1–100
- * @param groups by name, with the siblings that hold {@link Partitions}
- * @param ownership null unless it names an owner or a contact, so that older formats can read the record
+ * @param account 12 random digits that name the tenant to clients of AWS protocols, without revealing its id; never
+ *     changed
+ * @param limits its own settings, which override those of its plan
+ * @param weight its share in the fair queuing of appends, from 1 to 100
+ * @param groups by name, including the sibling groups that contain {@link Partitions}
+ * @param ownership null unless it has an owner or a contact, so that older format versions can read the record
  */
 public record TenantRecord(
         long id,
@@ -46,12 +47,12 @@ public record TenantRecord(
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
     }
 
-    /** Empty if it names none. */
+    /** Returns the owner, or an empty string. */
     public String owner() {
         return ownership == null ? "" : ownership.owner();
     }
 
-    /** Empty if it names none. */
+    /** Returns the contact, or an empty string. */
     public String contact() {
         return ownership == null ? "" : ownership.contact();
     }
@@ -78,7 +79,7 @@ public record TenantRecord(
         return found;
     }
 
-    /** {@code NAME~0} is the group {@code NAME}, as in the directory. */
+    /** Returns the group with this address. {@code NAME~0} is the group {@code NAME}, as in the directory. */
     public @Nullable GroupRecord group(String address) {
         return groups.get(Partitions.stored(address));
     }
@@ -96,7 +97,7 @@ public record TenantRecord(
         return parts;
     }
 
-    /** A queue with partitions counts once. */
+    /** Returns the number of queues. A queue with partitions counts once. */
     public int queueCount() {
         return groups.values().stream()
                 .filter(group -> !group.holdsPartitions())
@@ -104,7 +105,10 @@ public record TenantRecord(
                 .sum();
     }
 
-    /** The group of a deleted queue as it is now. It may have moved, or returned under another name. */
+    /**
+     * Returns the current record of a soft-deleted queue's group, which may have been moved or undeleted under another
+     * name.
+     */
     public GroupRecord present(GroupRecord part) {
         return groups.values().stream()
                 .filter(group -> group.id() == part.id())
@@ -112,7 +116,7 @@ public record TenantRecord(
                 .orElse(part);
     }
 
-    /** The makers, the living and kept keys that were made with them, those that were made with these, and so on. */
+    /** Returns the given API keys, and all live and soft-deleted keys that were created with them, transitively. */
     Set<Key> withAllTheyMade(Set<Key> makers, List<Key> kept) {
         Map<String, List<Key>> byMaker = new HashMap<>();
         for (Key each : Stream.concat(keys.values().stream(), kept.stream()).toList()) {
@@ -194,7 +198,10 @@ public record TenantRecord(
                 ownership);
     }
 
-    /** For an import from format 4 on: each stream carries its {@link QueueRecord#lastingId}. */
+    /**
+     * Returns a copy in which each stream stores its {@link QueueRecord#lastingId}, for an import from format version 4
+     * on.
+     */
     public TenantRecord withLastingIds() {
         TreeMap<String, GroupRecord> copy = new TreeMap<>(groups);
         for (GroupRecord home : homeGroups().values()) {
