@@ -102,7 +102,7 @@ class ChartSignOnIT {
                     .contains("clientSecret, which this node lacks");
             assertThat(call("GET", clients + "/v1/session", "e30.e30.AA", ""))
                     .contains("this port does not accept operators' roles");
-            assertThat(encrypt()).contains("secret is in the data folder");
+            assertThat(encrypt()).contains("secret is in the data directory");
         } finally {
             node.close();
         }

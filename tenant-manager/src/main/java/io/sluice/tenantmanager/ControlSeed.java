@@ -123,7 +123,8 @@ public final class ControlSeed {
         long id = nextId();
         TreeMap<String, Key> keys = new TreeMap<>();
         for (Item.Key key : tenant.keys()) {
-            Key.Secret secret = new Key.Secret(nextId(), key.hash(), key.createdMs(), /* endsMs= */ 0, /* madeBy= */ "", /* sealed= */ null);
+            Key.Secret secret = new Key.Secret(
+                    nextId(), key.hash(), key.createdMs(), /* endsMs= */ 0, /* madeBy= */ "", /* sealed= */ null);
             keys.put(
                     key.name(),
                     new Key(
@@ -131,7 +132,11 @@ public final class ControlSeed {
                             key.permissions(),
                             key.createdMs(),
                             key.hash(),
-                            secret, /* old= */ null, /* signing= */ null, /* expiry= */ null, /* device= */ null));
+                            secret,
+                            /* old= */ null,
+                            /* signing= */ null,
+                            /* expiry= */ null,
+                            /* device= */ null));
         }
         TreeMap<String, GroupRecord> groups = new TreeMap<>();
         for (Item.Group group : tenant.groups()) {
@@ -160,7 +165,8 @@ public final class ControlSeed {
             QueueOptions options = QueueOptions.DEFAULT.with(queue.options());
             queues.put(
                     queue.name(),
-                    new QueueRecord(nextId(), queue.name(), options, new TreeMap<>(), log.nextIndex(), /* ready= */ true));
+                    new QueueRecord(
+                            nextId(), queue.name(), options, new TreeMap<>(), log.nextIndex(), /* ready= */ true));
         }
         int shard = Math.floorMod(group.shard(), shardCount);
         return new GroupRecord(id, group.name(), GroupForm.ofLabel(group.form()), shard, /* ready= */ true, queues);

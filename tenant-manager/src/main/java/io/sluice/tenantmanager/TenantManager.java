@@ -209,8 +209,12 @@ public final class TenantManager implements AutoCloseable {
                             version.allow(wanted);
                             return clusterMap();
                         })
-                        .compose(
-                                map -> enter(node, map.staying(), map.replicas().size(), /* replicaCount= */ 1, /* newSecret= */ false))
+                        .compose(map -> enter(
+                                node,
+                                map.staying(),
+                                map.replicas().size(),
+                                /* replicaCount= */ 1,
+                                /* newSecret= */ false))
                         .compose(refusal ->
                                 refusal.isEmpty() ? Future.succeededFuture() : Future.failedFuture(refusal)));
     }

@@ -130,7 +130,7 @@ public final class AdminTokenSource implements AutoCloseable {
             if (asked || !problem.equals(lastProblem)) {
                 LOG.warn("admin.tokenFile: {}. The tokens in use stay valid", problem);
             }
-            tokens.keepBecause(problem);
+            tokens.recordProblem(problem);
             lastProblem = problem;
         }
     }

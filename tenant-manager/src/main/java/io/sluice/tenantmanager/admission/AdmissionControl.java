@@ -79,7 +79,7 @@ public final class AdmissionControl implements Admission {
         }
         TenantMeters tenantMeters = meters.tenant(tenant.name());
         Buckets buckets = Buckets.open(source, tenantId, tenant.limits(), tenant.suspended(), null);
-        RulesInForce rules = new RulesInForce(
+        EffectiveRules rules = new EffectiveRules(
                 source, new RuleReport.Sink(tenant.name(), tenantMeters, meters.events(), source::nowNs));
         rules.follow(tenant);
         Gate gate = new Gate(tenant.name(), buckets, source, new GateMeters(tenantMeters), rules);

@@ -110,7 +110,7 @@ record Buckets(
     /** Returns a suffix for a refusal's text if a slow Hazelcast is its cause, and otherwise an empty string. */
     static String cause(@Nullable TokenBucket bucket) {
         return bucket != null && bucket.waitedForGrid()
-                ? " (the grid is slow, so this node grants only its share of the limit)"
+                ? " (Hazelcast is slow, so this node grants only its share of the limit)"
                 : "";
     }
 

@@ -29,13 +29,13 @@ final class Gate implements TenantGate {
     private final GateMeters meters;
     private final OperationRate operations;
     private final Quotas quotas;
-    private final RulesInForce rules;
+    private final EffectiveRules rules;
     private final DebtLedger debt;
     private volatile Buckets buckets;
     private volatile PublishRates publishRates;
     private volatile boolean gone;
 
-    Gate(String tenant, Buckets buckets, TokenSource source, GateMeters meters, RulesInForce rules) {
+    Gate(String tenant, Buckets buckets, TokenSource source, GateMeters meters, EffectiveRules rules) {
         this.tenant = tenant;
         this.buckets = buckets;
         this.publishRates = PublishRates.of(tenant, buckets);
@@ -64,7 +64,7 @@ final class Gate implements TenantGate {
         rules.close();
     }
 
-    RulesInForce rules() {
+    EffectiveRules rules() {
         return rules;
     }
 

@@ -59,7 +59,9 @@ final class GateMeters {
 
     /** Adds a wait to the throttled time of a limit. Waits that overlap count once. */
     void throttledUntil(String limit, long nowNs, long waitNs) {
-        throttled.computeIfAbsent(limit, any -> new ThrottledTime(throttledMs(limit))).until(nowNs, waitNs);
+        throttled
+                .computeIfAbsent(limit, any -> new ThrottledTime(throttledMs(limit)))
+                .until(nowNs, waitNs);
     }
 
     private static final class ThrottledTime {

@@ -41,7 +41,7 @@ public final class OpenOperations {
         return new Verdict.Refused(
                 ErrorCode.THROTTLED,
                 "",
-                "the tenant has " + MAX_AT_ONCE + " requests that are not answered yet: wait for one of them",
+                "the tenant has " + MAX_AT_ONCE + " open requests, which is the maximum: wait for a response",
                 1_000);
     }
 

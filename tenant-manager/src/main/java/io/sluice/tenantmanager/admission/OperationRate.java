@@ -45,8 +45,8 @@ final class OperationRate {
         }
         long nowNs = source.nowNs();
         long eachNs = count * SECOND_NS / rate.perSecond();
-        long atNs =
-                lastRetryAtNs.updateAndGet(last -> Math.min(nowNs + MAX_RETRY_NS, Math.max(last, nowNs + waitNs - eachNs) + eachNs));
+        long atNs = lastRetryAtNs.updateAndGet(
+                last -> Math.min(nowNs + MAX_RETRY_NS, Math.max(last, nowNs + waitNs - eachNs) + eachNs));
         long waitMs = Math.max(1, (atNs - nowNs + 999_999) / 1_000_000);
         return new Verdict.Refused(
                 ErrorCode.THROTTLED,

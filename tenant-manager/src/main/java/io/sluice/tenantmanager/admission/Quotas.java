@@ -26,7 +26,7 @@ final class Quotas {
 
     private final String tenant;
     private final GateMeters meters;
-    private final RulesInForce rules;
+    private final EffectiveRules rules;
     private final AtomicLong connections = new AtomicLong();
     private final LongSupplier nowNs;
 
@@ -40,7 +40,7 @@ final class Quotas {
     /** The count of sent messages at a time, and at least {@link #REPORT_AGE_NS} before that. */
     private record SentMark(long atNs, long count, long earlierCount) {}
 
-    Quotas(String tenant, GateMeters meters, RulesInForce rules, LongSupplier nowNs) {
+    Quotas(String tenant, GateMeters meters, EffectiveRules rules, LongSupplier nowNs) {
         this.nowNs = nowNs;
         this.mark = new SentMark(nowNs.getAsLong(), 0, 0);
         this.tenant = tenant;

@@ -10,5 +10,10 @@ record ReportedUsage(
         long connectionsElsewhere,
         long reservedElsewhere,
         Map<Integer, TenantCounts> counts) {
-    static final ReportedUsage NONE = new ReportedUsage(/* storageBytes= */ 0, /* unackedMessages= */ 0, /* connectionsElsewhere= */ 0, /* reservedElsewhere= */ 0, Map.of());
+    static final ReportedUsage NONE = new ReportedUsage(
+            /* storageBytes= */ 0,
+            /* unackedMessages= */ 0,
+            /* connectionsElsewhere= */ 0,
+            /* reservedElsewhere= */ 0,
+            Map.of());
 }

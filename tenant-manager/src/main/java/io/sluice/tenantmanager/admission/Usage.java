@@ -18,5 +18,14 @@ public record Usage(
         @Nullable Long deliverBytesLeft,
         @Nullable Long operationsLeft) {
     /** Nothing used. */
-    public static final Usage NONE = new Usage(/* connections= */ 0, /* storageBytes= */ 0, /* unackedMessages= */ 0, /* reservedUnacked= */ 0, null, null, null, null, null);
+    public static final Usage NONE = new Usage(
+            /* connections= */ 0,
+            /* storageBytes= */ 0,
+            /* unackedMessages= */ 0,
+            /* reservedUnacked= */ 0,
+            null,
+            null,
+            null,
+            null,
+            null);
 }

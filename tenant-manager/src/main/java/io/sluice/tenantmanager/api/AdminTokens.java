@@ -67,7 +67,7 @@ public final class AdminTokens {
     }
 
     /** Records why the tokens could not be replaced. The next {@link #replace} clears the reason. */
-    public synchronized void keepBecause(String why) {
+    public synchronized void recordProblem(String why) {
         problem = why;
     }
 
@@ -93,19 +93,19 @@ public final class AdminTokens {
      * @param abort is run, on any thread, if the token is removed during the request or has just been removed
      * @return the action that the caller must run when the request has ended
      */
-    public Runnable hold(String given, Runnable abort) {
+    public Runnable beginRequest(String given, Runnable abort) {
         synchronized (this) {
             Accepted found = find(given);
             if (found != null) {
                 found.aborts.add(abort);
-                return () -> release(found, abort);
+                return () -> endRequest(found, abort);
             }
         }
         abort.run();
         return () -> {};
     }
 
-    private synchronized void release(Accepted token, Runnable abort) {
+    private synchronized void endRequest(Accepted token, Runnable abort) {
         token.aborts.remove(abort);
         token.lastUsedMs = nowMs.getAsLong();
     }

@@ -39,8 +39,16 @@ public record ClusterMap(
         List<String> removed,
         boolean forming,
         @Nullable Layout layout) {
-    public static final ClusterMap EMPTY =
-            new ClusterMap(/* version= */ 0, /* lastNumber= */ 0, List.of(), List.of(), List.of(), /* leaving= */ "", List.of(), /* forming= */ false, /* layout= */ null);
+    public static final ClusterMap EMPTY = new ClusterMap(
+            /* version= */ 0,
+            /* lastNumber= */ 0,
+            List.of(),
+            List.of(),
+            List.of(),
+            /* leaving= */ "",
+            List.of(),
+            /* forming= */ false,
+            /* layout= */ null);
     /** Name of the control shard's log. */
     public static final String CONTROL = "control";
 
@@ -116,7 +124,8 @@ public record ClusterMap(
             }
         }
         Layout next = new Layout(layout == null ? 1 : layout.round() + 1, zones, voters, replicas, due);
-        return new ClusterMap(version, lastNumber, members, holders, changed, leaving, removed, /* forming= */ false, next);
+        return new ClusterMap(
+                version, lastNumber, members, holders, changed, leaving, removed, /* forming= */ false, next);
     }
 
     /** Name of a data shard's log. */
@@ -252,7 +261,8 @@ public record ClusterMap(
                 changing.add(log(shard));
             }
         }
-        return new ClusterMap(version, lastNumber, members, holders, changing, leavingNode, removed, /* forming= */ false, layout);
+        return new ClusterMap(
+                version, lastNumber, members, holders, changing, leavingNode, removed, /* forming= */ false, layout);
     }
 
     /** Number of data shards that take groups: all but one that is forming. */
@@ -261,7 +271,7 @@ public record ClusterMap(
     }
 
     /** Returns the number of data shards that are assigned to a node. */
-    public long heldBy(String node) {
+    public long shardCountOf(String node) {
         return replicas.stream().filter(holders -> holders.contains(node)).count();
     }
 
@@ -275,7 +285,7 @@ public record ClusterMap(
         List<String> named =
                 staying().stream().filter(zones().byNode()::containsKey).toList();
         List<String> emptiestFirst = (named.size() < count ? staying() : named)
-                .stream().sorted(Comparator.comparingLong(this::heldBy)).toList();
+                .stream().sorted(Comparator.comparingLong(this::shardCountOf)).toList();
         return zones().choose(emptiestFirst, count).stream()
                 .sorted(Comparator.comparingInt(node -> Collections.frequency(leaders, node)))
                 .toList();
@@ -291,7 +301,15 @@ public record ClusterMap(
         List<List<String>> more = new ArrayList<>(replicas);
         more.add(holders);
         return new ClusterMap(
-                version, lastNumber, members, more, List.of(log(replicas.size())), "", removed, /* forming= */ true, layout);
+                version,
+                lastNumber,
+                members,
+                more,
+                List.of(log(replicas.size())),
+                "",
+                removed,
+                /* forming= */ true,
+                layout);
     }
 
     /** Returns a map with the same holders of a shard in another order. The first one is the preferred leader. */
@@ -305,7 +323,8 @@ public record ClusterMap(
     public ClusterMap settled(String log) {
         List<String> left = unsettled.stream().filter(name -> !name.equals(log)).toList();
         if (!left.isEmpty() || leaving.isEmpty()) {
-            return new ClusterMap(version, lastNumber, members, replicas, left, leaving, removed, /* forming= */ false, layout);
+            return new ClusterMap(
+                    version, lastNumber, members, replicas, left, leaving, removed, /* forming= */ false, layout);
         }
         List<Member> rest =
                 members.stream().filter(member -> !member.id().equals(leaving)).toList();

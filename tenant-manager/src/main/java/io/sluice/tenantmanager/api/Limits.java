@@ -54,7 +54,8 @@ public record Limits(
                 storageBytes,
                 messageBytes,
                 unackedMessages,
-                rejectOverRate, /* compresses= */ false);
+                rejectOverRate,
+                /* compresses= */ false);
     }
 
     /**

@@ -71,7 +71,7 @@ public final class PolicyAccess {
                     ? FlowAccess.deniedPush(key, group, ANY)
                     : null;
             if (uncovered != null) {
-                return "policy '" + other.name() + "' may then hold, and " + uncovered;
+                return "policy '" + other.name() + "' may then apply, and " + uncovered;
             } else if (covered != null) {
                 return "policy '" + other.name() + "' may then no longer keep messages in their queues, and " + covered;
             }

@@ -51,7 +51,7 @@ public interface QueueAdmin {
      */
     default Future<Verdict> createGroup(Caller caller, String group, GroupForm form) {
         return Future.succeededFuture(
-                new Verdict.Refused(ErrorCode.FORBIDDEN, "", "make the group through the admin API", 0));
+                new Verdict.Refused(ErrorCode.FORBIDDEN, "", "create the group through the admin API", 0));
     }
 
     /** Changes a queue that exists. */

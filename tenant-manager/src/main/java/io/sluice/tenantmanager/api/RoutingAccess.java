@@ -125,7 +125,9 @@ public final class RoutingAccess {
         } else if (!exchange.isEmpty()) {
             return throughExchange(key, group, queue, exchange, after.get(QueueOption.DEAD_LETTER_KEY));
         }
-        return deadLetters.isEmpty() ? null : FlowAccess.deniedRoute(key, group, queue, deadLetters, /* toExchange= */ false);
+        return deadLetters.isEmpty()
+                ? null
+                : FlowAccess.deniedRoute(key, group, queue, deadLetters, /* toExchange= */ false);
     }
 
     /** Returns whether the change can force waiting or unacked messages out of a queue. */

@@ -27,8 +27,28 @@ public record TenantView(
         List<ScopedLimit> rules) {
     /** Returns an empty, suspended view for a tenant that was deleted while a request of its client was open. */
     public static TenantView gone(Principal client) {
-        Limits nothing = new Limits(null, null, null, null, null, /* connections= */ 0, /* queues= */ 0, /* groups= */ 0, /* storageBytes= */ 0, /* messageBytes= */ 0, /* unackedMessages= */ 0, /* rejectOverRate= */ false);
-        return new TenantView(client.tenantId(), client.tenant(), /* account= */ "", /* suspended= */ true, /* weight= */ 1, nothing, Map.of(), List.of());
+        Limits nothing = new Limits(
+                null,
+                null,
+                null,
+                null,
+                null,
+                /* connections= */ 0,
+                /* queues= */ 0,
+                /* groups= */ 0,
+                /* storageBytes= */ 0,
+                /* messageBytes= */ 0,
+                /* unackedMessages= */ 0,
+                /* rejectOverRate= */ false);
+        return new TenantView(
+                client.tenantId(),
+                client.tenant(),
+                /* account= */ "",
+                /* suspended= */ true,
+                /* weight= */ 1,
+                nothing,
+                Map.of(),
+                List.of());
     }
 
     /** Returns whether the tenant, or else its plan, has the setting {@code compression: zstd}. */

@@ -33,7 +33,7 @@ record GroupBundle(
             TenantRecord tenant, Function<GroupRecord, GroupLoad> loads, boolean split, boolean movable) {
         Map<String, List<GroupRecord>> together = new LinkedHashMap<>();
         for (GroupRecord group : tenant.groups().values()) {
-            String key = split || group.holdsPartitions() ? group.name() : "shard " + ShardNumbers.home(group.shard());
+            String key = split || group.isSibling() ? group.name() : "shard " + ShardNumbers.home(group.shard());
             together.computeIfAbsent(key, any -> new ArrayList<>()).add(group);
         }
         return together.values().stream()
@@ -60,7 +60,7 @@ record GroupBundle(
                     names.add(tenant + "/" + Partitions.home(group.name()) + "/" + count);
                 }
             }
-            if (!split && !group.holdsPartitions()) {
+            if (!split && !group.isSibling()) {
                 // Groups that an operator has separated stay apart.
                 names.add(tenant);
             }
@@ -69,6 +69,6 @@ record GroupBundle(
     }
 
     boolean isSibling() {
-        return groups.get(0).holdsPartitions();
+        return groups.get(0).isSibling();
     }
 }

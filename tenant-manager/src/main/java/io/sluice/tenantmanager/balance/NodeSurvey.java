@@ -42,13 +42,13 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
      */
     public ReplicaPlanner planner() {
         ClusterMap map = state.cluster();
-        Map<String, Integer> room = new HashMap<>();
+        Map<String, Integer> maxShardsByNode = new HashMap<>();
         cluster.nodes().stream()
                 .filter(node -> node.alive() && !node.diskShort())
-                .forEach(node -> room.put(node.id(), cluster.maxShards(node.id())));
+                .forEach(node -> maxShardsByNode.put(node.id(), cluster.maxShards(node.id())));
         Zones zones = zones();
         boolean count = !map.zones().isEmpty() || zones.covers(map.staying());
-        return new ReplicaPlanner(map, state.placements(), count ? zones : Zones.NONE, room);
+        return new ReplicaPlanner(map, state.placements(), count ? zones : Zones.NONE, maxShardsByNode);
     }
 
     /**
@@ -80,7 +80,7 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
         return cluster.nodes().stream()
                 .filter(node ->
                         node.freeDiskBytes() >= 0 && map.replicas().get(shard).contains(node.id()))
-                .mapToLong(node -> node.diskShort() ? -1 : node.freeDiskBytes() / 2 / map.heldBy(node.id()))
+                .mapToLong(node -> node.diskShort() ? -1 : node.freeDiskBytes() / 2 / map.shardCountOf(node.id()))
                 .min()
                 .orElse(Long.MAX_VALUE / 2);
     }

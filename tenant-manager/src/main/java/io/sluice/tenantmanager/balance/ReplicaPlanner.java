@@ -16,9 +16,9 @@ import java.util.TreeMap;
  * and equal numbers of leaders. A plan has several rounds if a shard needs more than one new holder. It changes
  * nothing.
  *
- * @param room the maximum number of shards of each node that can accept a replica now
+ * @param maxShardsByNode the maximum number of shards of each node that can accept a replica now
  */
-public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> room) {
+public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> maxShardsByNode) {
     private static final int FEW_VOTERS = 3;
 
     /** Returns the next round for the current nodes. */
@@ -31,7 +31,7 @@ public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones,
      * once its zone is known.
      */
     public ReplicaPlan adding(String node, int maxShards) {
-        Map<String, Integer> with = new HashMap<>(room);
+        Map<String, Integer> with = new HashMap<>(maxShardsByNode);
         with.put(node, maxShards);
         return new ReplicaPlanner(map, placements, zones, with).plan(map.with(node), !zones.isEmpty());
     }
@@ -57,7 +57,7 @@ public record ReplicaPlanner(ClusterMap map, Placements placements, Zones zones,
     }
 
     private ReplicaPlan round(ClusterMap from) {
-        Map<String, Integer> takers = new TreeMap<>(room);
+        Map<String, Integer> takers = new TreeMap<>(maxShardsByNode);
         takers.keySet().retainAll(from.staying());
         takers.keySet().removeIf(node -> !zones.isEmpty() && zones.of(node).isEmpty());
         List<List<String>> holders = new ReplicaRound(from, placements, zones, takers).run();

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 final class ReplicaRound {
     private final ClusterMap map;
     private final Zones zones;
-    private final Map<String, Integer> room;
+    private final Map<String, Integer> maxShardsByNode;
     private final List<List<String>> holders = new ArrayList<>();
     private final List<Integer> unpinned = new ArrayList<>();
     private final Set<Integer> changed = new HashSet<>();
@@ -36,11 +36,11 @@ final class ReplicaRound {
     /** A replica, or a leadership, goes from one node to another. */
     private record Step(int shard, String from, String to) {}
 
-    /** @param room the maximum number of shards of each node that can accept a replica, in a fixed order */
-    ReplicaRound(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> room) {
+    /** @param maxShardsByNode the maximum number of shards of each node that can accept a replica, in a fixed order */
+    ReplicaRound(ClusterMap map, Placements placements, Zones zones, Map<String, Integer> maxShardsByNode) {
         this.map = map;
         this.zones = zones;
-        this.room = room;
+        this.maxShardsByNode = maxShardsByNode;
         for (int shard = 0; shard < map.replicas().size(); shard++) {
             holders.add(new ArrayList<>(map.replicas().get(shard)));
             count(shard, 1);
@@ -68,7 +68,7 @@ final class ReplicaRound {
         map.staying().stream()
                 .filter(node -> !holders.get(shard).contains(node))
                 .map(node -> new Step(shard, map.leaving(), node))
-                .max(Comparator.comparing((Step step) -> hasRoom(step.to())).thenComparing(byGain()))
+                .max(Comparator.comparing((Step step) -> hasCapacity(step.to())).thenComparing(byGain()))
                 .ifPresentOrElse(this::replace, () -> edit(shard, nodes -> nodes.remove(map.leaving())));
     }
 
@@ -77,8 +77,8 @@ final class ReplicaRound {
         for (int shard : unpinned) {
             List<String> nodes = holders.get(shard);
             boolean crowded = nodes.stream().anyMatch(node -> zones.beside(node, nodes) > 1);
-            for (String to : room.keySet()) {
-                if (!changed.contains(shard) && hasRoom(to) && !nodes.contains(to)) {
+            for (String to : maxShardsByNode.keySet()) {
+                if (!changed.contains(shard) && hasCapacity(to) && !nodes.contains(to)) {
                     nodes.stream()
                             .map(from -> new Step(shard, from, to))
                             .filter(step ->
@@ -139,8 +139,8 @@ final class ReplicaRound {
         return holders.get(shard).get(0).equals(node);
     }
 
-    private boolean hasRoom(String node) {
-        return replicaCounts.getOrDefault(node, 0) < room.getOrDefault(node, 0);
+    private boolean hasCapacity(String node) {
+        return replicaCounts.getOrDefault(node, 0) < maxShardsByNode.getOrDefault(node, 0);
     }
 
     private static int gap(Map<String, Integer> counts, Step step) {

@@ -7,7 +7,6 @@ import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.ImportStep;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
@@ -16,6 +15,7 @@ import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.command.RecordUsage;
 import io.sluice.tenantmanager.control.command.ShareCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.rules.ChangeSet;
 import io.sluice.tenantmanager.control.rules.ClusterRules;
@@ -24,7 +24,6 @@ import io.sluice.tenantmanager.control.rules.EncryptionRules;
 import io.sluice.tenantmanager.control.rules.GroupRules;
 import io.sluice.tenantmanager.control.rules.IdentityRules;
 import io.sluice.tenantmanager.control.rules.ImportRules;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
 import io.sluice.tenantmanager.control.rules.KeptKeyRules;
 import io.sluice.tenantmanager.control.rules.KeyRules;
 import io.sluice.tenantmanager.control.rules.LimitRuleChanges;
@@ -36,9 +35,10 @@ import io.sluice.tenantmanager.control.rules.RebalanceRules;
 import io.sluice.tenantmanager.control.rules.RoleRules;
 import io.sluice.tenantmanager.control.rules.ShareRules;
 import io.sluice.tenantmanager.control.rules.ShareUpkeep;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.rules.TenantRules;
 import io.sluice.tenantmanager.control.state.AuditRecord;
-import io.sluice.tenantmanager.control.state.ClientMade;
+import io.sluice.tenantmanager.control.state.ClientCreatedCounts;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -97,7 +97,8 @@ public final class ControlMachine {
         }
         if (entry.command() instanceof ControlCommand.ConfirmTasks confirm) {
             Confirmations.Outcome outcome = Confirmations.apply(state, confirm.tasks());
-            return new Applied(new Done(/* created= */ false, null, List.of(), outcome.newTasks(), index), outcome.tenants());
+            return new Applied(
+                    new Done(/* created= */ false, null, List.of(), outcome.newTasks(), index), outcome.tenants());
         }
         ChangeSet pending = new ChangeSet(state, index, state.counters().timeMs(), entry.who());
         Refused refused = decide(pending, entry.command(), entry.clientMade());
@@ -107,7 +108,7 @@ public final class ControlMachine {
         }
         Done done = pending.done();
         pending.commit();
-        boolean unchanged = done.changes().isEmpty() && !entry.command().isAct();
+        boolean unchanged = done.changes().isEmpty() && !entry.command().isExternalAction();
         if (!unchanged || !isRoutine(entry.command())) {
             String what = entry.command() instanceof ControlCommand.Note note ? note.details() : summary(done);
             state.record(entry, what, unchanged ? "unchanged" : "done");
@@ -140,13 +141,13 @@ public final class ControlMachine {
      * Like {@link #preview(ControlCommand)}, and also checks the quotas that count temporary queues and clients'
      * subscriptions.
      */
-    public ControlResult preview(ControlCommand command, @Nullable ClientMade clientMade, String who) {
+    public ControlResult preview(ControlCommand command, @Nullable ClientCreatedCounts clientMade, String who) {
         return preview(command, clientMade, who, Set.of());
     }
 
     /** Previews a command as if the offers and links in {@code unshared} had been removed. */
     public ControlResult preview(
-            ControlCommand command, @Nullable ClientMade clientMade, String who, Set<String> unshared) {
+            ControlCommand command, @Nullable ClientCreatedCounts clientMade, String who, Set<String> unshared) {
         Refused newer = refuseNewer(command);
         if (newer != null) {
             return newer;
@@ -158,7 +159,7 @@ public final class ControlMachine {
     }
 
     private static @Nullable Refused decide(
-            ChangeSet pending, ControlCommand command, @Nullable ClientMade clientMade) {
+            ChangeSet pending, ControlCommand command, @Nullable ClientCreatedCounts clientMade) {
         if (command instanceof LimitCommand limits) {
             return LimitRuleChanges.decide(pending, limits);
         } else if (command instanceof ShareCommand share) {
@@ -212,8 +213,8 @@ public final class ControlMachine {
             return GroupRules.putQueue(pending, put);
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
             return GroupRules.deleteQueue(pending, delete);
-        } else if (command instanceof KeepingCommand keeping) {
-            return KeepingRules.decide(pending, keeping);
+        } else if (command instanceof SoftDeleteCommand keeping) {
+            return SoftDeleteRules.decide(pending, keeping);
         } else if (command instanceof ControlCommand.PurgeQueue purge) {
             return GroupRules.purge(pending, purge);
         } else if (command instanceof ControlCommand.DropSubscription drop) {

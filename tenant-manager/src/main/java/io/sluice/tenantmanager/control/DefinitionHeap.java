@@ -7,9 +7,9 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.limits.Bounds;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DefinitionSizes;
@@ -136,7 +136,9 @@ public final class DefinitionHeap {
         ControlResult preview = machine.preview(command);
         if (preview instanceof Refused refused) {
             // The command might still succeed in the log, after another command that is in flight.
-            return ample || named <= FEW_QUEUES ? Growth.NONE : new Growth(NOBODY, /* controlBytes= */ 0, /* shardBytes= */ 0, refused);
+            return ample || named <= FEW_QUEUES
+                    ? Growth.NONE
+                    : new Growth(NOBODY, /* controlBytes= */ 0, /* shardBytes= */ 0, refused);
         }
         return growth(Objects.requireNonNull(((Done) preview).tenant()));
     }
@@ -145,7 +147,7 @@ public final class DefinitionHeap {
         return command instanceof ControlCommand.PutTenant
                 || command instanceof ControlCommand.PutGroup
                 || command instanceof ControlCommand.PutQueue
-                || command instanceof KeepingCommand.UndeleteItem
+                || command instanceof SoftDeleteCommand.UndeleteItem
                 || command instanceof KeptKeyCommand.UndeleteKey
                 || command instanceof ControlCommand.AddDeviceKeys
                 || command instanceof ControlCommand.AddKey;

@@ -19,7 +19,6 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.EncryptionCommand;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
 import io.sluice.tenantmanager.control.command.ImportStep;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
@@ -28,7 +27,8 @@ import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.command.RecordUsage;
 import io.sluice.tenantmanager.control.command.ShareCommand;
-import io.sluice.tenantmanager.control.state.ClientMade;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
+import io.sluice.tenantmanager.control.state.ClientCreatedCounts;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,11 +70,11 @@ public final class EntryCodec {
         PUT_QUEUE(ControlCommand.PutQueue.class),
         DELETE_QUEUE(ControlCommand.DeleteQueue.class),
         PURGE_QUEUE(ControlCommand.PurgeQueue.class),
-        RETIRE_ITEM(KeepingCommand.RetireItem.class),
-        UNDELETE_ITEM(KeepingCommand.UndeleteItem.class),
-        ERASE_ITEMS(KeepingCommand.EraseItems.class),
-        RETIRE_SUBSCRIPTION(KeepingCommand.RetireSubscription.class),
-        UNDELETE_SUBSCRIPTION(KeepingCommand.UndeleteSubscription.class),
+        RETIRE_ITEM(SoftDeleteCommand.RetireItem.class),
+        UNDELETE_ITEM(SoftDeleteCommand.UndeleteItem.class),
+        ERASE_ITEMS(SoftDeleteCommand.EraseItems.class),
+        RETIRE_SUBSCRIPTION(SoftDeleteCommand.RetireSubscription.class),
+        UNDELETE_SUBSCRIPTION(SoftDeleteCommand.UndeleteSubscription.class),
         DROP_SUBSCRIPTION(ControlCommand.DropSubscription.class),
         PUT_PLAN(ControlCommand.PutPlan.class),
         CONFIRM_TASKS(ControlCommand.ConfirmTasks.class),
@@ -142,7 +142,7 @@ public final class EntryCodec {
             String from,
             String requestId,
             JsonNode body,
-            @Nullable ClientMade clientMade) {}
+            @Nullable ClientCreatedCounts clientMade) {}
 
     private static final class OptionsToMap extends StdConverter<QueueOptions, Map<String, Object>> {
         @Override

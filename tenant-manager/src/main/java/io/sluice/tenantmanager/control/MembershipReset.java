@@ -40,7 +40,10 @@ public final class MembershipReset {
                         List.of(),
                         List.of(),
                         List.of(),
-                        /* leaving= */ "", List.of(), /* forming= */ false, /* layout= */ null)
+                        /* leaving= */ "",
+                        List.of(),
+                        /* forming= */ false,
+                        /* layout= */ null)
                 .formed(nodes, before.replicas().size(), replicaCount);
         for (String node : nodes) {
             map = map.started(node, 0, secretIds);
@@ -48,8 +51,8 @@ public final class MembershipReset {
         state.cluster(map);
         state.placements()
                 .shards()
-                .forEach((shard, use) -> state.placements(
-                        state.placements().with(shard, new Placements.Assignment(use.role(), use.tenant(), /* pinned= */ false))));
+                .forEach((shard, use) -> state.placements(state.placements()
+                        .with(shard, new Placements.Assignment(use.role(), use.tenant(), /* pinned= */ false))));
         state.advance(state.lastIndex() + INDEX_GAP, state.timeMs());
         long timeMs = Math.max(state.timeMs(), nowMs);
         state.recordAt(timeMs, new ControlEntry(timeMs, AuditRecord.NODES, "", "", note), note.details(), "done");

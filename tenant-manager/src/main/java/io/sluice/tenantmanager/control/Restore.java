@@ -40,6 +40,7 @@ public record Restore(List<Plan> plans, List<TenantRecord> tenants, List<AuditRe
             names.add(tenant.name());
         }
         audit.forEach(state::restore);
-        return new ControlMachine.Applied(new ControlResult.Done(/* created= */ true, null, List.of(), List.of(), index), names);
+        return new ControlMachine.Applied(
+                new ControlResult.Done(/* created= */ true, null, List.of(), List.of(), index), names);
     }
 }

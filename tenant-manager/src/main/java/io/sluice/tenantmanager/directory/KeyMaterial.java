@@ -44,29 +44,29 @@ public final class KeyMaterial {
      * @param key the secret, which is shown once
      * @param hash its SHA-256 in hex, which is stored
      */
-    public record Made(String key, String hash) {
+    public record HashedSecret(String key, String hash) {
         @Override
         public String toString() {
-            return "Made[hidden]";
+            return "HashedSecret[hidden]";
         }
     }
 
     /** Generates the secret of an API key. It does not block once the system's random source is seeded. */
-    public Made make() {
+    public HashedSecret make() {
         byte[] bytes = new byte[Kind.KEY.byteCount];
         random.nextBytes(bytes);
         return of(Kind.KEY, bytes);
     }
 
     /** Returns the secret of that kind that begins with these unpredictable bytes, of which 32 are enough. */
-    public static Made of(Kind kind, byte[] bytes) {
+    public static HashedSecret of(Kind kind, byte[] bytes) {
         return of(kind.prefix
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(bytes, kind.byteCount)));
     }
 
     /** Pairs an existing secret with its hash. */
-    public static Made of(String key) {
-        return new Made(key, HexFormat.of().formatHex(hash(key)));
+    public static HashedSecret of(String key) {
+        return new HashedSecret(key, HexFormat.of().formatHex(hash(key)));
     }
 
     /** Generates an access key id. It is public, and has the 20 characters that clients of AWS protocols expect. */

@@ -290,7 +290,7 @@ public final class TenantDirectory implements Directory {
         if (stale) {
             return new AuthResult.Refused(
                     ErrorCode.UNAVAILABLE,
-                    "this node has lost touch with the rest of the cluster and takes no new clients: try another node");
+                    "this node cannot reach the rest of the cluster, and accepts no new clients: try another node");
         }
         AuthResult.Granted granted;
         try {

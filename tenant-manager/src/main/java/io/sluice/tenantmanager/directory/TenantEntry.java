@@ -77,7 +77,8 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
             String text = sealed.open(principal.tenantId(), signing.accessKeyId(), String.valueOf(secret.sealed()));
             if (text == null) {
                 LOG.warn(
-                        "signing key {} of tenant {} cannot be used: the cluster's secret lacks the key that encrypted" + " it; add that key to cluster.secretKey again, or rotate the signing key",
+                        "signing key {} of tenant {} cannot be used: the cluster's secret lacks the key that encrypted"
+                                + " it; add that key to cluster.secretKey again, or rotate the signing key",
                         principal.keyName(),
                         principal.tenant());
             } else {
@@ -99,7 +100,7 @@ record TenantEntry(TenantRecord tenant, TenantView view, List<Signer> signers) {
                 .takeWhile(Objects::nonNull)
                 .toList();
         for (QueueRecord queue : group.queues().values()) {
-            int count = group.holdsPartitions() ? queue.partitions() : readyPartitions(siblings, queue);
+            int count = group.isSibling() ? queue.partitions() : readyPartitions(siblings, queue);
             if (queue.ready() && count > 0) {
                 QueueOptions options = count == queue.partitions()
                         ? queue.options()

@@ -55,8 +55,8 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         if (authorities.isEmpty()
                 || authorities.size() > MAX_AUTHORITIES
                 || !authorities.stream().allMatch(CertificateCheck::hasUsableKey)) {
-            throw new CertificateException(
-                    "it needs 1 to " + MAX_AUTHORITIES + " certificates with keys of EC, EdDSA, or RSA of 2048 to 4096 bits");
+            throw new CertificateException("it needs 1 to " + MAX_AUTHORITIES
+                    + " certificates with keys of EC, EdDSA, or RSA of 2048 to 4096 bits");
         }
         return new CertificateCheck(authorities);
     }

@@ -1,6 +1,6 @@
 package io.sluice.tenantmanager.lease;
 
-import io.sluice.tenantmanager.lease.DemandReport.Want;
+import io.sluice.tenantmanager.lease.DemandReport.Demand;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 final class DemandBoard {
     /** A report lists at most this many buckets, those with the highest demand. The others count as idle. */
-    static final int MAX_WANTS = 2_000;
+    static final int MAX_DEMANDS = 2_000;
 
     /** Reports are sent once a second, but a node that is short of CPU sends them late. */
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(5);
@@ -56,21 +56,21 @@ final class DemandBoard {
     synchronized DemandReport report(String self, long nowNs) {
         double seconds = Math.max(1, nowNs - roundNs) / 1e9;
         roundNs = nowNs;
-        List<Want> wants = new ArrayList<>();
+        List<Demand> demands = new ArrayList<>();
         for (int left = used.size(); left > 0; left--) {
             LeasedBucket bucket = used.remove();
-            Want want = bucket.want(seconds);
-            if (want != null) {
-                wants.add(want);
+            Demand demand = bucket.endRound(seconds);
+            if (demand != null) {
+                demands.add(demand);
                 used.add(bucket);
             }
         }
         own = new DemandReport(
                 self,
-                wants.stream()
-                        .sorted(Comparator.comparingDouble(Want::part).reversed())
-                        .limit(MAX_WANTS)
-                        .collect(Collectors.toMap(Want::key, want -> want, (one, other) -> one)));
+                demands.stream()
+                        .sorted(Comparator.comparingDouble(Demand::part).reversed())
+                        .limit(MAX_DEMANDS)
+                        .collect(Collectors.toMap(Demand::key, demand -> demand, (one, other) -> one)));
         received.values().removeIf(each -> nowNs - each.atNs > EXPIRY_NS);
         publish();
         return own;
@@ -88,7 +88,7 @@ final class DemandBoard {
                 .toList();
         Set<String> cutOff = new HashSet<>();
         for (DemandReport other : others) {
-            other.wants().values().stream().filter(Want::cutOff).forEach(want -> cutOff.add(want.key()));
+            other.demands().values().stream().filter(Demand::cutOff).forEach(demand -> cutOff.add(demand.key()));
         }
         reports = new Reports(own, others, cutOff);
     }

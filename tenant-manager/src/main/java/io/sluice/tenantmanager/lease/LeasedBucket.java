@@ -278,9 +278,9 @@ final class LeasedBucket implements TokenBucket {
      * Ends a round of the {@link DemandBoard} and returns the demand. Returns null if that is low, and the board then
      * drops the bucket.
      */
-    synchronized DemandReport.@Nullable Want want(double seconds) {
+    synchronized DemandReport.@Nullable Demand endRound(double seconds) {
         double part = demand.endRound(spent, rate.perSecond() * seconds);
-        return closed || !demand.isHigh() ? null : new DemandReport.Want(key, part, cutOff);
+        return closed || !demand.isHigh() ? null : new DemandReport.Demand(key, part, cutOff);
     }
 
     @Override
@@ -409,7 +409,8 @@ final class LeasedBucket implements TokenBucket {
             localBalance = Math.max(localBalance, -share.missing(nowNs));
         }
         long owed = probes ? 0 : Math.max(0, -localBalance);
-        long ahead = cutOff || !leases && answer == null ? 0 : Math.max(0, leaseTarget(nowNs) - Math.max(0, localBalance));
+        long ahead =
+                cutOff || !leases && answer == null ? 0 : Math.max(0, leaseTarget(nowNs) - Math.max(0, localBalance));
         wanted = 0;
         if (owed == 0 && ahead == 0 && configured && !cutOff && !refusedByEstimate) {
             return null;
@@ -486,7 +487,8 @@ final class LeasedBucket implements TokenBucket {
             retryPlanned = false;
             generation++;
             localBalance = Math.max(localBalance, Math.min(0, it.owed - share.missing(nowNs)));
-            share.end(source.demands().shareOf(key, false, source.sharers()), cluster.level(nowNs) + localBalance, nowNs);
+            share.end(
+                    source.demands().shareOf(key, false, source.sharers()), cluster.level(nowNs) + localBalance, nowNs);
             source.reconnected();
         } else if (cutOff) {
             // The next response would be late too, and a busy tenant would get a fresh share with each of them.
@@ -528,7 +530,8 @@ final class LeasedBucket implements TokenBucket {
     private void cutOff(long nowNs) {
         if (!cutOff) {
             cutOff = true;
-            share.begin(source.demands().shareOf(key, true, source.sharers()), cluster.level(nowNs), localBalance, nowNs);
+            share.begin(
+                    source.demands().shareOf(key, true, source.sharers()), cluster.level(nowNs), localBalance, nowNs);
             outage.begins();
             source.cutOff();
         }

@@ -38,7 +38,7 @@ final class ArchivedGroups {
     private final DataShards shards;
     private final long nowMs;
     private final boolean holdExpiry;
-    private final ImportRoom room;
+    private final ImportMemory memory;
     private final List<ExpiryPage.Row> expiry = new ArrayList<>();
 
     private long orphanedResults;
@@ -48,7 +48,7 @@ final class ArchivedGroups {
         void send(GroupRecord group, ShardCommand command) throws IOException;
     }
 
-    ArchivedGroups(ArchiveReader archive, DataShards shards, long nowMs, boolean holdExpiry, ImportRoom room)
+    ArchivedGroups(ArchiveReader archive, DataShards shards, long nowMs, boolean holdExpiry, ImportMemory memory)
             throws IOException {
         if (archive.timeMs() > nowMs + CLOCK_SKEW_MS) {
             throw new IOException("the archive is from " + Instant.ofEpochMilli(archive.timeMs())
@@ -58,7 +58,7 @@ final class ArchivedGroups {
         this.shards = shards;
         this.nowMs = nowMs;
         this.holdExpiry = holdExpiry;
-        this.room = room;
+        this.memory = memory;
     }
 
     /** Returns the report on expiry for the groups that have been read. */
@@ -98,13 +98,13 @@ final class ArchivedGroups {
                         destination);
             }
             destination.send(group, new AdoptGroupCommand(moveId, state).forGroup(copy.id(), group.id()));
-            room.partEnded();
+            memory.partEnded();
         }
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");
         }
         // The tenant's definitions may need this reservation's capacity in the heap account.
-        room.close();
+        memory.close();
     }
 
     /** Returns the item that follows the group's messages. */
@@ -179,7 +179,7 @@ final class ArchivedGroups {
             }
             parts.add(part.bytes());
             imageBytes += part.bytes().remaining();
-            room.admit(part.bytes().remaining(), imageBytes, manifest.heapBytes());
+            memory.admit(part.bytes().remaining(), imageBytes, manifest.heapBytes());
         }
         throw archive.damaged("the state of a group is missing");
     }

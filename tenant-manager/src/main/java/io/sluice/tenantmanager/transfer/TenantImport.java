@@ -58,7 +58,7 @@ final class TenantImport {
             String node,
             ArchiveReader archive,
             ImportOrder order,
-            ImportRoom room)
+            ImportMemory memory)
             throws IOException {
         if (order.holdExpiry() && !control.state().has(FormatFeature.EXPIRY_HOLDS)) {
             throw new TransferRefused(new Refused(ControlResult.Reason.CONFLICT, "", ExpiryReports.NEEDS_FORMAT));
@@ -66,8 +66,8 @@ final class TenantImport {
         this.control = control;
         this.shards = shards;
         this.manifest = TenantManifest.read(archive, control.state().cluster().version());
-        room.partEnded();
-        this.groups = new ArchivedGroups(archive, shards, control.nowMs(), order.holdExpiry(), room);
+        memory.partEnded();
+        this.groups = new ArchivedGroups(archive, shards, control.nowMs(), order.holdExpiry(), memory);
         TenantKeys keys = manifest.tenant().keyTable();
         this.separateKeys = FormatFeature.DEVICE_KEYS.isIn(
                         control.state().cluster().version())
@@ -190,7 +190,8 @@ final class TenantImport {
             if (text != null) {
                 copy = copy.sealedAs(secret.id(), control.secrets().seal(tenantId, newId, text));
             } else if (secret.equals(key.secret())) {
-                notes.add("signing key '" + key.name() + "' was encrypted by another cluster: rotate it before you use it");
+                notes.add("signing key '" + key.name()
+                        + "' was encrypted by another cluster: rotate it before you use it");
             }
         }
         return copy;

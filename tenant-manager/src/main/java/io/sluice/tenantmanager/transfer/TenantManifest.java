@@ -52,7 +52,7 @@ record TenantManifest(
             throw new IOException("this archive does not begin with a manifest: use a file that `tenant export` wrote");
         }
         if (item.format() > clusterFormat) {
-            throw new IOException("the archive has format " + item.format() + ", and this cluster is at "
+            throw new IOException("the archive has format version " + item.format() + ", and this cluster is at "
                     + clusterFormat + ": " + FormatVersion.REMEDY);
         }
         try {

@@ -44,7 +44,7 @@ public final class TenantTransfers implements AutoCloseable {
     private final ChangeRequests changes;
     private final TenantManagerEnvironment parts;
     private final List<String> importing = new CopyOnWriteArrayList<>();
-    private final Semaphore places = new Semaphore(MAX_AT_ONCE);
+    private final Semaphore slots = new Semaphore(MAX_AT_ONCE);
     private final TransferQueue waitingExports = new TransferQueue(MEMORY_POLL_MS, MAX_MEMORY_WAIT_MS);
     private final TransferQueue waitingImports = new TransferQueue(MEMORY_POLL_MS, MAX_MEMORY_WAIT_MS);
     private final HeapList heap;
@@ -81,7 +81,7 @@ public final class TenantTransfers implements AutoCloseable {
                             "the nodes", heap.maxHeldBytes(manifest.tenant().id()));
                     manifest = manifest.withHeap(heapBytes);
                     notes.addAll(
-                            ImportRoom.notes(heapBytes, Runtime.getRuntime().maxMemory()));
+                            ImportMemory.notes(heapBytes, Runtime.getRuntime().maxMemory()));
                 }
                 if (!control.state().shares().of(manifest.tenant().id()).equals(TenantShares.NONE)) {
                     notes.add("the archive does not contain the tenant's offers and links: save them with `sluice"
@@ -100,10 +100,10 @@ public final class TenantTransfers implements AutoCloseable {
             InputStream source, ImportOrder order, Requester by, TransferClient client) {
         return start(() -> {
             long maxBytes = Runtime.getRuntime().maxMemory();
-            try (ImportRoom room = new ImportRoom(maxBytes, parts.heap(), waitingImports.enter(client))) {
-                ArchiveReader archive = new ArchiveReader(source, maxBytes / RECORD_HEAP_SHARE, room);
+            try (ImportMemory memory = new ImportMemory(maxBytes, parts.heap(), waitingImports.enter(client))) {
+                ArchiveReader archive = new ArchiveReader(source, maxBytes / RECORD_HEAP_SHARE, memory);
                 TenantImport work = new TenantImport(
-                        control, parts.shards(), parts.cluster().self(), archive, order, room);
+                        control, parts.shards(), parts.cluster().self(), archive, order, memory);
                 return order.dryRun() ? work.check() : run(work, by);
             }
         });
@@ -128,10 +128,10 @@ public final class TenantTransfers implements AutoCloseable {
             return Future.failedFuture(new TransferRefused(new Refused(
                     ControlResult.Reason.CONFLICT,
                     "",
-                    "export and import need format " + FormatFeature.TENANT_TRANSFER.since() + ": "
+                    "export and import need format version " + FormatFeature.TENANT_TRANSFER.since() + ": "
                             + FormatVersion.REMEDY)));
         }
-        if (!places.tryAcquire()) {
+        if (!slots.tryAcquire()) {
             return Future.failedFuture(TransferRefused.unavailable(
                     "this node runs " + MAX_AT_ONCE + " exports and imports: wait for one to end"));
         }
@@ -143,7 +143,7 @@ public final class TenantTransfers implements AutoCloseable {
                 outcome.tryFail(e);
             }
         });
-        return outcome.future().andThen(ended -> places.release());
+        return outcome.future().andThen(ended -> slots.release());
     }
 
     private void cancelAbandoned() {

@@ -66,7 +66,7 @@ final class TransferQueue {
                 // The jitter separates two exports of different nodes that each take what the other one needs.
                 Waits.pause(pollMs + ThreadLocalRandom.current().nextLong(pollMs));
                 if (Thread.currentThread().isInterrupted()) {
-                    throw new InterruptedIOException("the node stops");
+                    throw new InterruptedIOException("the node is stopping");
                 }
             } while (!equals(waiting.peek()));
         }

@@ -34,7 +34,7 @@ public final class Waits {
             throw TransferRefused.unavailable(whom + " did not respond within " + TIMEOUT_S + " s: try again");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the node stops");
+            throw new InterruptedIOException("the node is stopping");
         }
     }
 

@@ -46,8 +46,8 @@ public record GroupLoad(long traffic, long storedBytes) {
     }
 
     private static GroupLoad of(UsageRow row) {
-        long messages = row.get(UsageFigure.PUBLISHED) + row.get(UsageFigure.DELIVERED);
-        long bytes = row.get(UsageFigure.PUBLISHED_BYTES) + row.get(UsageFigure.DELIVERED_BYTES);
-        return new GroupLoad(messages + bytes / BYTES_LIKE_A_MESSAGE, row.get(UsageFigure.STORED_BYTES));
+        long messages = row.get(UsageStatistic.PUBLISHED) + row.get(UsageStatistic.DELIVERED);
+        long bytes = row.get(UsageStatistic.PUBLISHED_BYTES) + row.get(UsageStatistic.DELIVERED_BYTES);
+        return new GroupLoad(messages + bytes / BYTES_LIKE_A_MESSAGE, row.get(UsageStatistic.STORED_BYTES));
     }
 }

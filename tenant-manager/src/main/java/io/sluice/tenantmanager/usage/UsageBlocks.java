@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row is {@code flags, [tenantId, tenant], [queueId, queue], source, values}. Flags 1 and 2 announce the parts in
  * brackets, which otherwise equal those of the previous row. Each higher flag announces the value of a
- * {@link UsageFigure}. Numbers have seven bits in each byte, the lowest first. A text is its length and its UTF-8.
+ * {@link UsageStatistic}. Numbers have seven bits in each byte, the lowest first. A text is its length and its UTF-8.
  */
 final class UsageBlocks {
     /** Fits the smallest {@code log.maxEntryBytes}. A report for one tenant reads about one block for each hour. */
@@ -95,7 +95,7 @@ final class UsageBlocks {
                 queue = readText(in);
             }
             long source = readNumber(in);
-            long[] values = new long[UsageFigure.ALL.size()];
+            long[] values = new long[UsageStatistic.ALL.size()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = (flags & (FIRST_VALUE << i)) == 0 ? 0 : readNumber(in);
             }

@@ -30,7 +30,7 @@ public final class UsageReport {
      * One record.
      *
      * @param hour the first one that it covers
-     * @param values by {@link UsageFigure#ordinal()}
+     * @param values by {@link UsageStatistic#ordinal()}
      */
     public record Sum(long hour, String tenant, long tenantId, String queue, long[] values) {}
 
@@ -55,9 +55,9 @@ public final class UsageReport {
             }
         }
         ofHour.forEach((subject, row) -> {
-            long[] sum = sums.computeIfAbsent(subject, first -> new long[UsageFigure.ALL.size()]);
-            Arrays.setAll(sum, i -> UsageFigure.ALL.get(i).overTime(sum[i], row.values()[i]));
-            sum[UsageFigure.STORED_BYTE_HOURS.ordinal()] += isOver ? row.get(UsageFigure.STORED_BYTES) : 0;
+            long[] sum = sums.computeIfAbsent(subject, first -> new long[UsageStatistic.ALL.size()]);
+            Arrays.setAll(sum, i -> UsageStatistic.ALL.get(i).overTime(sum[i], row.values()[i]));
+            sum[UsageStatistic.STORED_BYTE_HOURS.ordinal()] += isOver ? row.get(UsageStatistic.STORED_BYTES) : 0;
         });
         return true;
     }

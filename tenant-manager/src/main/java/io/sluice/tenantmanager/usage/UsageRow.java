@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * may be recorded twice.
  *
  * @param queue {@code group/queue}; empty for statistics of the whole tenant
- * @param values by {@link UsageFigure#ordinal()}
+ * @param values by {@link UsageStatistic#ordinal()}
  */
 record UsageRow(Id id, String tenant, String queue, long[] values) {
     /** The source of values that any node may sample. */
@@ -22,13 +22,13 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
     record Id(long hour, long tenantId, long queueId, long source) {}
 
     static UsageRow of(long source, UsagePage.Row row) {
-        long[] values = new long[UsageFigure.ALL.size()];
-        values[UsageFigure.PUBLISHED.ordinal()] = row.counts().published();
-        values[UsageFigure.PUBLISHED_BYTES.ordinal()] = row.counts().publishedBytes();
-        values[UsageFigure.DELIVERED.ordinal()] = row.counts().delivered();
-        values[UsageFigure.DELIVERED_BYTES.ordinal()] = row.counts().deliveredBytes();
-        values[UsageFigure.ACKED.ordinal()] = row.counts().acked();
-        values[UsageFigure.STORED_BYTES.ordinal()] = row.storedBytes();
+        long[] values = new long[UsageStatistic.ALL.size()];
+        values[UsageStatistic.PUBLISHED.ordinal()] = row.counts().published();
+        values[UsageStatistic.PUBLISHED_BYTES.ordinal()] = row.counts().publishedBytes();
+        values[UsageStatistic.DELIVERED.ordinal()] = row.counts().delivered();
+        values[UsageStatistic.DELIVERED_BYTES.ordinal()] = row.counts().deliveredBytes();
+        values[UsageStatistic.ACKED.ordinal()] = row.counts().acked();
+        values[UsageStatistic.STORED_BYTES.ordinal()] = row.storedBytes();
         String[] names = row.address().split("/", 3);
         // Reports add up the rows of one name.
         String queue = Partitions.home(names[1]) + "/" + names[2];
@@ -39,13 +39,13 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
         return id.hour;
     }
 
-    long get(UsageFigure figure) {
+    long get(UsageStatistic figure) {
         return values[figure.ordinal()];
     }
 
     /** Returns the same sum by which a shard detects that an hour's counts have changed. */
     long eventCount() {
-        return get(UsageFigure.PUBLISHED) + get(UsageFigure.DELIVERED) + get(UsageFigure.ACKED);
+        return get(UsageStatistic.PUBLISHED) + get(UsageStatistic.DELIVERED) + get(UsageStatistic.ACKED);
     }
 
     UsageRow max(UsageRow other) {
@@ -65,6 +65,6 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
      */
     boolean addsTo(@Nullable UsageRow recorded) {
         return recorded == null
-                || get(UsageFigure.STORED_BYTES) == 0 && !Arrays.equals(max(recorded).values, recorded.values);
+                || get(UsageStatistic.STORED_BYTES) == 0 && !Arrays.equals(max(recorded).values, recorded.values);
     }
 }

@@ -20,11 +20,11 @@ final class UsageTally {
     void sampled(long hour, long tenantId, String tenant, long connections, long heldBackMs) {
         rows.compute(new UsageRow.Id(hour, tenantId, 0, UsageRow.SAMPLED), (id, before) -> {
             long[] values = before == null
-                    ? new long[UsageFigure.ALL.size()]
+                    ? new long[UsageStatistic.ALL.size()]
                     : before.values().clone();
-            int peak = UsageFigure.CONNECTIONS.ordinal();
+            int peak = UsageStatistic.CONNECTIONS.ordinal();
             values[peak] = Math.max(values[peak], connections);
-            values[UsageFigure.HELD_BACK_MS.ordinal()] += heldBackMs;
+            values[UsageStatistic.HELD_BACK_MS.ordinal()] += heldBackMs;
             return new UsageRow(id, tenant, "", values);
         });
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class ReplicaPlannerTest {
     private static List<Long> held(PlannedCluster cluster) {
-        return cluster.map().staying().stream().map(cluster.map()::heldBy).toList();
+        return cluster.map().staying().stream().map(cluster.map()::shardCountOf).toList();
     }
 
     private static List<Integer> led(PlannedCluster cluster) {
@@ -74,7 +74,7 @@ class ReplicaPlannerTest {
             assertOutlastsAnyZone(cluster);
             assertThat(cluster.copyCount)
                     .as("only the new node copies")
-                    .isEqualTo(cluster.map().heldBy("n" + n));
+                    .isEqualTo(cluster.map().shardCountOf("n" + n));
             assertThat(Collections.min(led(cluster))).isEqualTo(64 / n);
         }
         assertEvenOverThirty(cluster);
@@ -156,11 +156,11 @@ class ReplicaPlannerTest {
         PlannedCluster cluster = new PlannedCluster(6, 6, 3);
         cluster.silent.add("n6");
         cluster.nameZones("aaabbc");
-        assertThat(cluster.map().heldBy("n6")).isEqualTo(3);
+        assertThat(cluster.map().shardCountOf("n6")).isEqualTo(3);
         cluster.silent.clear();
         cluster.maxShards = 5;
         cluster.settle();
-        assertThat(cluster.map().heldBy("n6")).isEqualTo(5);
+        assertThat(cluster.map().shardCountOf("n6")).isEqualTo(5);
         cluster.maxShards = 6;
         cluster.settle();
         assertOutlastsAnyZone(cluster);

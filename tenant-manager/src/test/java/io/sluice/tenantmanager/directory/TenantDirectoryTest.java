@@ -36,7 +36,7 @@ class TenantDirectoryTest {
     }
 
     private String onboard(String tenant, String... permissions) {
-        KeyMaterial.Made made = material.make();
+        KeyMaterial.HashedSecret made = material.make();
         apply(put(tenant, made.hash(), List.of(permissions)));
         return made.key();
     }
@@ -138,7 +138,7 @@ class TenantDirectoryTest {
     void keysDifferAndAreNotShownByToString() {
         Set<String> keys = new HashSet<>();
         for (int i = 0; i < 1_000; i++) {
-            KeyMaterial.Made made = material.make();
+            KeyMaterial.HashedSecret made = material.make();
             assertThat(keys.add(made.key())).isTrue();
             assertThat(made.toString()).doesNotContain(made.key());
         }
@@ -148,7 +148,7 @@ class TenantDirectoryTest {
     void refusesAnExpiredKeyBeforeItIsRevoked() {
         directory.caughtUp();
         onboard("acme", "publish:*/*");
-        KeyMaterial.Made made = material.make();
+        KeyMaterial.HashedSecret made = material.make();
         var spec = new ControlCommand.KeySpec("look", made.hash(), List.of("consume:*/*"), new Key.Expiry(2, ""));
         apply(new ControlCommand.AddKey("acme", spec, null));
         // Each entry is a millisecond, so this comes too early.

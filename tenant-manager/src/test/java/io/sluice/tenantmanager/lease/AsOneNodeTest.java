@@ -292,7 +292,7 @@ final class AsOneNodeTest {
                 grid.advance(5 * NS_PER_MS);
             }
             if (1.0 / perSecond < RecentDemand.MIN_PART) {
-                assertThat(node.lastReport.wants()).isEmpty();
+                assertThat(node.lastReport.demands()).isEmpty();
             }
         }
         assertThat(grid.calls - before).as("in a minute").isLessThanOrEqualTo(200 * maxCallsEach);

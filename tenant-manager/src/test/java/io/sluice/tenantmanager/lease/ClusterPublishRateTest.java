@@ -188,7 +188,7 @@ final class ClusterPublishRateTest {
         grid.latencyNs = 400 * NS_PER_MS;
         run(3_000, 0, this::keepToCredit);
         assertThat(waitedForGrid()).isTrue();
-        assertThat(refusal()).contains("the grid is slow");
+        assertThat(refusal()).contains("Hazelcast is slow");
 
         grid.latencyNs = NS_PER_MS;
         run(5_000, 0, this::keepToCredit);

@@ -5,7 +5,7 @@ import static io.sluice.tenantmanager.lease.SimulatedGrid.NS_PER_S;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sluice.tenantmanager.api.Limits.Rate;
-import io.sluice.tenantmanager.lease.DemandReport.Want;
+import io.sluice.tenantmanager.lease.DemandReport.Demand;
 import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
@@ -246,8 +246,8 @@ final class DemandSharesTest {
                 .forEach(id -> source.open(id, "publish", RATE).take(id == 2_999 ? 800 : 50));
         grid.advance(NS_PER_S);
 
-        assertThat(nodes.get(0).lastReport.wants())
-                .hasSize(DemandBoard.MAX_WANTS)
+        assertThat(nodes.get(0).lastReport.demands())
+                .hasSize(DemandBoard.MAX_DEMANDS)
                 .containsKey("2999/publish");
     }
 
@@ -255,8 +255,8 @@ final class DemandSharesTest {
     @Test
     void aReportKeepsItsLayout() {
         JsonObject json = new JsonObject("{\"node\":\"n1\",\"connected\":{\"1/a\":250},\"cutOff\":{\"2/b\":1000}}");
-        DemandReport report =
-                new DemandReport("n1", Map.of("1/a", new Want("1/a", 0.25, false), "2/b", new Want("2/b", 1, true)));
+        DemandReport report = new DemandReport(
+                "n1", Map.of("1/a", new Demand("1/a", 0.25, false), "2/b", new Demand("2/b", 1, true)));
 
         assertThat(report.toJson().encode()).isEqualTo(json.encode());
         assertThat(DemandReport.of(json)).isEqualTo(report);

@@ -60,7 +60,7 @@ final class SimulatedNode {
         DemandReport sent = DemandReport.of(new JsonObject(lastReport.toJson().encode()));
         for (SimulatedNode other : nodes) {
             if (!other.name.equals(name) && reports && other.reports) {
-                grid.plan(() -> other.source.demands().heard(sent, grid.currentTimeNanos()), 20 * NS_PER_MS);
+                grid.plan(() -> other.source.demands().receive(sent, grid.currentTimeNanos()), 20 * NS_PER_MS);
             }
         }
     }

@@ -149,7 +149,7 @@ class UsageRecordsIT {
                 .await(60, TimeUnit.SECONDS);
     }
 
-    private List<Long> byMonth(long tenantId, UsageFigure figure) throws Exception {
+    private List<Long> byMonth(long tenantId, UsageStatistic figure) throws Exception {
         return report(tenantId, 0, UsageQuery.Span.MONTH).records().stream()
                 .map(sum -> sum.values()[figure.ordinal()])
                 .toList();
@@ -168,7 +168,7 @@ class UsageRecordsIT {
         count(0, 1, 5);
         storedBytes = 70;
         stepAt(1, 0);
-        assertThat(byMonth(1, UsageFigure.PUBLISHED)).containsExactly(5L);
+        assertThat(byMonth(1, UsageStatistic.PUBLISHED)).containsExactly(5L);
         stop();
         start(vertx);
         // An entry of the past hour was committed late.
@@ -177,14 +177,14 @@ class UsageRecordsIT {
         storedBytes = 90;
         silent = true;
         stepAt(1, 3);
-        assertThatThrownBy(() -> byMonth(1, UsageFigure.PUBLISHED)).hasMessageContaining("incomplete");
+        assertThatThrownBy(() -> byMonth(1, UsageStatistic.PUBLISHED)).hasMessageContaining("incomplete");
         silent = false;
         stepAt(1, 4, 10);
         assertThat(counted).isEmpty();
         stepAt(2, 0);
-        assertThat(byMonth(1, UsageFigure.PUBLISHED)).containsExactly(6L, 0L);
-        assertThat(byMonth(1, UsageFigure.STORED_BYTES)).containsExactly(90L, 90L);
-        assertThat(byMonth(1, UsageFigure.STORED_BYTE_HOURS)).containsExactly(160L, 0L);
+        assertThat(byMonth(1, UsageStatistic.PUBLISHED)).containsExactly(6L, 0L);
+        assertThat(byMonth(1, UsageStatistic.STORED_BYTES)).containsExactly(90L, 90L);
+        assertThat(byMonth(1, UsageStatistic.STORED_BYTE_HOURS)).containsExactly(160L, 0L);
 
         storedBytes = 0;
         long index = control.state().lastIndex();
@@ -202,16 +202,16 @@ class UsageRecordsIT {
         stop();
         start(vertx);
         assertThat(counted).isEmpty();
-        assertThat(byMonth(1_777, UsageFigure.PUBLISHED)).containsExactly(200L, 1_000L);
+        assertThat(byMonth(1_777, UsageStatistic.PUBLISHED)).containsExactly(200L, 1_000L);
         UsageReport page = report(0, FIRST, UsageQuery.Span.HOUR);
         assertThat(page.records()).hasSize(UsageReport.PAGE_RECORDS);
         assertThat(report(0, page.nextHour(), UsageQuery.Span.HOUR).records()).hasSize(4_000);
 
         long lastOfFebruary = (365 + 28) * 24 + 1;
         stepAt(lastOfFebruary, 59);
-        assertThat(byMonth(1, UsageFigure.PUBLISHED)).containsExactly(200L, 1_000L);
+        assertThat(byMonth(1, UsageStatistic.PUBLISHED)).containsExactly(200L, 1_000L);
         stepAt(lastOfFebruary, 60);
-        assertThat(byMonth(1, UsageFigure.PUBLISHED)).containsExactly(1_000L);
+        assertThat(byMonth(1, UsageStatistic.PUBLISHED)).containsExactly(1_000L);
         int segments = control.log().status().segmentCount();
         stepAt(lastOfFebruary + 32 * 24, 0);
         freeSegments();
@@ -230,6 +230,6 @@ class UsageRecordsIT {
         stepAt(1, 15);
         assertThat(control.state().usage().liveBytes(0, block)).isZero();
         freeSegments();
-        assertThat(byMonth(1, UsageFigure.PUBLISHED)).containsExactly(5L);
+        assertThat(byMonth(1, UsageStatistic.PUBLISHED)).containsExactly(5L);
     }
 }

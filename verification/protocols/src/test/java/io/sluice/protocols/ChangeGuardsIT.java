@@ -181,7 +181,7 @@ class ChangeGuardsIT {
                         call(key, "POST", policies + "/delete", "{'name':'spare'}"),
                         call(key, "DELETE", "/api/policies/" + account.name() + "%2Fkafka/spare", ""),
                         call(key, "POST", policies, "{'name':'spare','priority':5," + plain)))
-                .allSatisfy(answer -> assertThat(answer).startsWith("403").contains("'weak' may then hold"));
+                .allSatisfy(answer -> assertThat(answer).startsWith("403").contains("'weak' may then apply"));
         assertThat(call(key, "POST", policies, "{'name':'new','priority':9," + plain))
                 .startsWith("403")
                 .contains("'keep' may then no longer");

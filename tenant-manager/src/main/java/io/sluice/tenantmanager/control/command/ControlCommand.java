@@ -31,7 +31,7 @@ public interface ControlCommand {
      * Returns whether the command records an action outside the control state. It is then audited as done, although it
      * changes nothing here.
      */
-    default boolean isAct() {
+    default boolean isExternalAction() {
         return false;
     }
 
@@ -364,7 +364,7 @@ public interface ControlCommand {
      */
     record PurgeQueue(String tenant, String group, String queue) implements ControlCommand {
         @Override
-        public boolean isAct() {
+        public boolean isExternalAction() {
             return true;
         }
 
@@ -397,7 +397,7 @@ public interface ControlCommand {
         }
 
         @Override
-        public boolean isAct() {
+        public boolean isExternalAction() {
             return true;
         }
     }
@@ -407,7 +407,7 @@ public interface ControlCommand {
      */
     record Note(String action, String target, String details) implements ControlCommand {
         @Override
-        public boolean isAct() {
+        public boolean isExternalAction() {
             return true;
         }
     }

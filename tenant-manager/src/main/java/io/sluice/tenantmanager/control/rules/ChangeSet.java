@@ -9,7 +9,7 @@ import io.sluice.tenantmanager.api.ClusterMap;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.identity.Identities;
 import io.sluice.tenantmanager.control.limits.Plan;
 import io.sluice.tenantmanager.control.placement.Placements;
@@ -136,7 +136,7 @@ public final class ChangeSet {
 
     /** Returns whether the command is an operator's undelete, which is exempt from quotas. */
     public boolean passesQuotas(ControlCommand command) {
-        return command instanceof KeepingCommand.UndeleteItem
+        return command instanceof SoftDeleteCommand.UndeleteItem
                 && key().isEmpty()
                 && state.has(FormatFeature.GUARDED_CHANGES);
     }
@@ -165,7 +165,7 @@ public final class ChangeSet {
     }
 
     void defineQueue(TenantRecord owner, GroupRecord group, QueueRecord queue) {
-        SubscriptionKeeping.redefined(this, owner, queue);
+        SubscriptionDeleteRules.redefined(this, owner, queue);
         QueueRecord target = group.queues().get(queue.deadLetterQueue());
         task(ShardTask.Kind.DEFINE_QUEUE, owner, group, queue, target == null ? 0 : target.id());
     }
@@ -183,7 +183,7 @@ public final class ChangeSet {
             keepDeleted(owner, group, queue);
             return;
         }
-        state.offboarding().items().subscriptionsOf(queue.id()).forEach(item -> KeepingRules.end(this, item));
+        state.offboarding().items().subscriptionsOf(queue.id()).forEach(item -> SoftDeleteRules.end(this, item));
         dropTasks(group.id(), queue.id());
         task(ShardTask.Kind.DELETE_QUEUE, owner, group, queue, /* deadLetterQueueId= */ 0);
     }
@@ -194,7 +194,7 @@ public final class ChangeSet {
             keepDeleted(owner, group, null);
             return;
         }
-        KeepingRules.queuesIn(this, owner, group).forEach(item -> KeepingRules.end(this, item));
+        SoftDeleteRules.queuesIn(this, owner, group).forEach(item -> SoftDeleteRules.end(this, item));
         dropTasks(group.id(), -1);
         task(ShardTask.Kind.DELETE_GROUP, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0);
     }
@@ -224,7 +224,7 @@ public final class ChangeSet {
 
     void moveGroup(TenantRecord owner, GroupRecord group, int toShard) {
         if (ShardNumbers.isMemoryShard(toShard)) {
-            KeepingRules.beforeMoveToMemory(this, owner, group);
+            SoftDeleteRules.beforeMoveToMemory(this, owner, group);
         }
         task(ShardTask.Kind.MOVE_GROUP, owner, group, /* queue= */ null, /* deadLetterQueueId= */ 0, toShard);
     }

@@ -116,8 +116,10 @@ public final class DefinitionAlignment {
                 losses.add("the deletion of subscription '" + name + "' of queue " + tenant.name() + "/"
                         + part.address() + " is not on record: it is undeleted");
                 ChangeSet pending = next();
-                var as = new DurablePage.Durable(name, /* filter= */ "", /* where= */ "", /* expireAfterMs= */ 0, /* paused= */ false);
-                SubscriptionKeeping.tell(pending, tenant, part, SoftDeleteSubscriptionCommand.Step.UNDELETE, id, as);
+                var as = new DurablePage.Durable(
+                        name, /* filter= */ "", /* where= */ "", /* expireAfterMs= */ 0, /* paused= */ false);
+                SubscriptionDeleteRules.addTask(
+                        pending, tenant, part, SoftDeleteSubscriptionCommand.Step.UNDELETE, id, as);
                 pending.commit();
             }
         });
@@ -166,7 +168,13 @@ public final class DefinitionAlignment {
         losses.add("group " + tenant.name() + "/" + group.name() + " is in no surviving log: it starts empty");
         return define(
                 tenant,
-                new GroupRecord(next().nextId(), group.name(), group.form(), group.shard(), /* ready= */ false, group.queues()));
+                new GroupRecord(
+                        next().nextId(),
+                        group.name(),
+                        group.form(),
+                        group.shard(),
+                        /* ready= */ false,
+                        group.queues()));
     }
 
     private GroupRecord align(TenantRecord tenant, GroupRecord group, SurvivingGroup found) {
@@ -182,7 +190,13 @@ public final class DefinitionAlignment {
                 long id = next().nextId();
                 queues.put(
                         queue.name(),
-                        new QueueRecord(id, queue.name(), queue.options(), queue.labels(), state.lastIndex(), /* ready= */ false)
+                        new QueueRecord(
+                                        id,
+                                        queue.name(),
+                                        queue.options(),
+                                        queue.labels(),
+                                        state.lastIndex(),
+                                        /* ready= */ false)
                                 .withMergesInto(queue.mergesInto()));
             } else if (surviving.controlIndex() > queue.revision()) {
                 losses.add("queue " + path + queue.name() + " may go back to earlier options");
@@ -219,6 +233,11 @@ public final class DefinitionAlignment {
                 state.lastIndex(),
                 queueId,
                 "",
-                QueueOptions.DEFAULT, /* deadLetterQueueId= */ 0, state.timeMs(), /* toShard= */ 0, /* subscription= */ null, /* mergesInto= */ null));
+                QueueOptions.DEFAULT,
+                /* deadLetterQueueId= */ 0,
+                state.timeMs(),
+                /* toShard= */ 0,
+                /* subscription= */ null,
+                /* mergesInto= */ null));
     }
 }

@@ -71,7 +71,8 @@ public final class GroupRules {
         }
         pending.tenant = tenant;
         pending.created = !exists;
-        Refused refused = merge(pending, new GroupSpec(group.name(), null, List.of(put.queue())), /* shardCount= */ 1, /* field= */ "");
+        Refused refused = merge(
+                pending, new GroupSpec(group.name(), null, List.of(put.queue())), /* shardCount= */ 1, /* field= */ "");
         if (refused == null && exists && put.mode() == PutQueue.Mode.CREATE && !pending.changes.isEmpty()) {
             return Refused.conflict(
                     "", "there is a queue '" + put.queue().name() + "' already, and it is set in another way");
@@ -160,7 +161,8 @@ public final class GroupRules {
         GroupForm form = spec.form() == null ? GroupForm.WORK : spec.form();
         int shard = PlacementRules.shardOfNew(pending, tenant, spec, shardCount);
         GroupStorage storage = spec.storage() == null ? GroupStorage.DISK : spec.storage();
-        return new GroupRecord(pending.nextId(), spec.name(), form, storage.in(shard), /* ready= */ false, new TreeMap<>());
+        return new GroupRecord(
+                pending.nextId(), spec.name(), form, storage.in(shard), /* ready= */ false, new TreeMap<>());
     }
 
     /**

@@ -86,14 +86,16 @@ public final class ImportRules {
                 name,
                 queue.options(),
                 queue.labels(),
-                pending.index(), /* ready= */ false,
+                pending.index(),
+                /* ready= */ false,
                 queue.importedId(),
                 queue.mergesInto()));
         return new GroupRecord(
                 pending.nextId(),
                 group.name(),
                 group.form(),
-                GroupStorage.of(group.shard()).in(shard), /* ready= */ false,
+                GroupStorage.of(group.shard()).in(shard),
+                /* ready= */ false,
                 queues);
     }
 

@@ -70,7 +70,7 @@ public final class KeptKeyRules {
             ChangeSet pending, TenantRecord tenant, KeptKeyCommand.UndeleteKey undelete) {
         KeptKey kept = keys(pending).of(tenant.id()).get(undelete.id());
         if (kept == null || !kept.key().name().equals(undelete.key()) || kept.untilMs() <= pending.timeMs()) {
-            return KeepingRules.notKept();
+            return SoftDeleteRules.notKept();
         }
         Key key = kept.key();
         pending.tenant = tenant;
@@ -106,7 +106,7 @@ public final class KeptKeyRules {
                 .filter(Objects::nonNull)
                 .toList();
         found.forEach(kept -> erase(pending, kept, erase.reason()));
-        return found.isEmpty() ? KeepingRules.notKept() : null;
+        return found.isEmpty() ? SoftDeleteRules.notKept() : null;
     }
 
     static void erase(ChangeSet pending, KeptKey kept, String reason) {

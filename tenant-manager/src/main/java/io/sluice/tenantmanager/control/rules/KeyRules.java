@@ -132,13 +132,16 @@ public final class KeyRules {
      * have.
      */
     private static Key newKey(ChangeSet pending, KeySpec spec, boolean device) {
-        Key.Secret secret = new Key.Secret(pending.nextId(), spec.hash(), pending.timeMs(), /* endsMs= */ 0, pending.key(), null);
+        Key.Secret secret =
+                new Key.Secret(pending.nextId(), spec.hash(), pending.timeMs(), /* endsMs= */ 0, pending.key(), null);
         return new Key(
                 spec.name(),
                 List.copyOf(spec.permissions()),
                 pending.timeMs(),
                 Objects.requireNonNullElse(spec.seed(), spec.hash()),
-                secret, /* old= */ null, /* signing= */ null,
+                secret,
+                /* old= */ null,
+                /* signing= */ null,
                 spec.expiry(),
                 device ? true : null);
     }
@@ -180,8 +183,8 @@ public final class KeyRules {
         if (shared != null) {
             return shared;
         }
-        Key.Secret fresh =
-                new Key.Secret(pending.nextId(), rotate.hash(), pending.timeMs(), /* endsMs= */ 0, pending.key(), rotate.sealed());
+        Key.Secret fresh = new Key.Secret(
+                pending.nextId(), rotate.hash(), pending.timeMs(), /* endsMs= */ 0, pending.key(), rotate.sealed());
         Key rotated =
                 key.withSecrets(fresh, rotate.oldValidMs() > 0 ? key.secret().endingAt(endsMs) : null);
         replace(pending, tenant, rotated);

@@ -25,7 +25,7 @@ public final class OffboardingRules {
             DeletedTenant deleted = pending.state().offboarding().find(undelete.account());
             return deleted == null
                     ? notKept(undelete.account())
-                    : UndeleteRules.undelete(pending, deleted, undelete.tenant());
+                    : TenantUndeleteRules.undelete(pending, deleted, undelete.tenant());
         } else if (command instanceof OffboardingCommand.PurgeTenant purge) {
             return purge(pending, purge);
         } else if (command instanceof OffboardingCommand.SealKeptSecret seal) {

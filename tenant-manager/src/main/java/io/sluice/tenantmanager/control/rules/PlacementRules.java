@@ -77,7 +77,7 @@ final class PlacementRules {
         for (GroupRecord group : tenant.groups().values()) {
             int now = ShardNumbers.home(group.shard());
             int target = dedicated;
-            if (dedicated < 0 && group.holdsPartitions()) {
+            if (dedicated < 0 && group.isSibling()) {
                 ShardRole role = roleFor(pending, hasStream(group));
                 ShardRole present = pending.placements.of(now).role();
                 int home = targets.getOrDefault(Partitions.home(group.name()), now);

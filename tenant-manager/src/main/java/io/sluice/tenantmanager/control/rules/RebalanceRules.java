@@ -33,8 +33,10 @@ public final class RebalanceRules {
                     String.valueOf(move.from()),
                     String.valueOf(move.to())));
         }
-        targets.forEach(
-                (tenant, groups) -> tasks.put(tenant, new PlacementTask(groups, pending.timeMs(), /* failureCount= */ 0, /* failure= */ "", /* rebalance= */ true)));
+        targets.forEach((tenant, groups) -> tasks.put(
+                tenant,
+                new PlacementTask(
+                        groups, pending.timeMs(), /* failureCount= */ 0, /* failure= */ "", /* rebalance= */ true)));
         pending.placements = new Placements(pending.placements.shards(), tasks);
         return rebalance.plan() == null ? null : NodeRules.place(pending, rebalance.plan());
     }

@@ -53,7 +53,8 @@ final class SiblingRules {
             String name = Partitions.group(home, partition);
             GroupRecord before = groups.get(name);
             wanted = having(partition, wanted);
-            if (group != null && (!wanted.isEmpty() || before != null && containsSoftDeleted(pending, tenant, before))) {
+            if (group != null
+                    && (!wanted.isEmpty() || before != null && containsSoftDeleted(pending, tenant, before))) {
                 GroupRecord base = before == null ? make(pending, tenant, group, name) : before;
                 groups.put(name, align(pending, tenant, base, wanted));
             } else if (before == null) {
@@ -76,7 +77,7 @@ final class SiblingRules {
     /** Returns whether a sibling contains a partition of a soft-deleted queue. It then stays, even without queues. */
     private static boolean containsSoftDeleted(ChangeSet pending, TenantRecord tenant, GroupRecord sibling) {
         return pending.keptParts != null
-                || !KeepingRules.queuesIn(pending, tenant, sibling).isEmpty();
+                || !SoftDeleteRules.queuesIn(pending, tenant, sibling).isEmpty();
     }
 
     private static List<QueueRecord> having(int partition, List<QueueRecord> queues) {
@@ -119,7 +120,8 @@ final class SiblingRules {
                 tenant,
                 new ControlCommand.GroupSpec(name, kind, List.of()),
                 pending.state().cluster().usableShards());
-        GroupRecord made = new GroupRecord(pending.nextId(), name, home.form(), shard, /* ready= */ false, new TreeMap<>());
+        GroupRecord made =
+                new GroupRecord(pending.nextId(), name, home.form(), shard, /* ready= */ false, new TreeMap<>());
         pending.defineGroup(tenant, made);
         return made;
     }
@@ -137,7 +139,8 @@ final class SiblingRules {
                                 first.name(),
                                 first.options(),
                                 new TreeMap<>(),
-                                pending.index(), /* ready= */ false)
+                                pending.index(),
+                                /* ready= */ false)
                         .withMergesInto(first.mergesInto());
                 changed.add(queue);
             } else if (!queue.options().equals(first.options())) {

@@ -50,7 +50,9 @@ public final class TenantRules {
                 put.tenant(),
                 "",
                 Plan.DEFAULT,
-                LimitSettings.NONE, /* weight= */ 1, /* suspended= */ false,
+                LimitSettings.NONE,
+                /* weight= */ 1,
+                /* suspended= */ false,
                 new TreeMap<>(),
                 new TreeMap<>(),
                 pending.timeMs(),
@@ -144,7 +146,7 @@ public final class TenantRules {
      */
     static void destroy(ChangeSet pending, TenantRecord tenant, Collection<GroupRecord> groups) {
         groups.forEach(group -> pending.deleteGroup(tenant, group));
-        KeepingRules.eraseGroups(pending, tenant);
+        SoftDeleteRules.eraseGroups(pending, tenant);
         EncryptionRules.destroy(pending, tenant.id());
         pending.offboarding.add(state -> state.forget(tenant.id()));
     }

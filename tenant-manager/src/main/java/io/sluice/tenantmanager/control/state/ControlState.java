@@ -55,7 +55,8 @@ public final class ControlState {
     private final UsageIndex usage = new UsageIndex();
     private final Offboarding offboarding = new Offboarding();
     private final Shares shares = new Shares();
-    private volatile Counters counters = new Counters(/* lastIndex= */ 0, /* timeMs= */ 0, /* auditSequence= */ 0, /* placed= */ 0);
+    private volatile Counters counters =
+            new Counters(/* lastIndex= */ 0, /* timeMs= */ 0, /* auditSequence= */ 0, /* placed= */ 0);
     private volatile ClusterMap cluster = ClusterMap.EMPTY;
     private volatile Placements placements = Placements.NONE;
     private volatile @Nullable RecordBackup lastBackup;
@@ -325,7 +326,7 @@ public final class ControlState {
                 null);
         if (!fair) {
             audit.addInOrder(record);
-        } else if (!audit.addFairly(record, command.isAct())) {
+        } else if (!audit.addFairly(record, command.isExternalAction())) {
             return;
         }
         counters = new Counters(c.lastIndex(), c.timeMs(), sequence, c.placed());

@@ -22,7 +22,7 @@ public record GroupRecord(
     /**
      * Returns whether this is a sibling group, which contains further {@link Partitions} of its home group's queues.
      */
-    public boolean holdsPartitions() {
+    public boolean isSibling() {
         return Partitions.isSibling(name);
     }
 

@@ -108,7 +108,9 @@ public record QueueRecord(
     }
 
     public QueueRecord asReady() {
-        return ready ? this : new QueueRecord(id, name, options, labels, revision, /* ready= */ true, importedId, mergesInto);
+        return ready
+                ? this
+                : new QueueRecord(id, name, options, labels, revision, /* ready= */ true, importedId, mergesInto);
     }
 
     public QueueRecord withOptions(QueueOptions changed, long changedAt) {

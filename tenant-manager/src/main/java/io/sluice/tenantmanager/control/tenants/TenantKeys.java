@@ -31,7 +31,8 @@ public final class TenantKeys extends AbstractMap<String, Key> {
 
     /** @param lasting the number of keys that neither expire nor are device keys */
     public record Totals(int lasting, int expiring, int devices, int signing, long heapBytes) {
-        private static final Totals NONE = new Totals(/* lasting= */ 0, /* expiring= */ 0, /* devices= */ 0, /* signing= */ 0, /* heapBytes= */ 0);
+        private static final Totals NONE =
+                new Totals(/* lasting= */ 0, /* expiring= */ 0, /* devices= */ 0, /* signing= */ 0, /* heapBytes= */ 0);
 
         private Totals plus(Key key, int times) {
             return new Totals(

@@ -64,7 +64,7 @@ public record TenantRecord(
     /** The groups that users define and see: all but the siblings. */
     public SortedMap<String, GroupRecord> homeGroups() {
         SortedMap<String, GroupRecord> homes = new TreeMap<>(groups);
-        homes.values().removeIf(GroupRecord::holdsPartitions);
+        homes.values().removeIf(GroupRecord::isSibling);
         return homes;
     }
 
@@ -100,7 +100,7 @@ public record TenantRecord(
     /** Returns the number of queues. A queue with partitions counts once. */
     public int queueCount() {
         return groups.values().stream()
-                .filter(group -> !group.holdsPartitions())
+                .filter(group -> !group.isSibling())
                 .mapToInt(group -> group.queues().size())
                 .sum();
     }

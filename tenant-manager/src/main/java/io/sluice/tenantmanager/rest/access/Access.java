@@ -75,7 +75,7 @@ public final class Access implements Handler<RoutingContext> {
      */
     private void endWithToken(RoutingContext ctx, String token) {
         HttpConnection connection = ctx.request().connection();
-        Runnable release = adminTokens.hold(token, () -> VertxSockets.abort(VertxSockets.channel(connection)));
+        Runnable release = adminTokens.beginRequest(token, () -> VertxSockets.abort(VertxSockets.channel(connection)));
         ctx.addEndHandler(ended -> release.run());
     }
 

@@ -90,7 +90,7 @@ public final class NodeHandlers {
                     + ", but no majority of them responds: start those nodes first";
         }
         return holders.stream()
-                .filter(node -> map.heldBy(node) >= cluster.maxShards(node))
+                .filter(node -> map.shardCountOf(node) >= cluster.maxShards(node))
                 .map(node -> "the heap of node " + node + " is too small for more than " + cluster.maxShards(node)
                         + " shards: raise its SLUICE_HEAP, or lower its log.tailCacheBytes")
                 .findFirst()

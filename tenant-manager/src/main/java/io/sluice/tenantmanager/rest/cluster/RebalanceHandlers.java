@@ -121,7 +121,7 @@ public final class RebalanceHandlers {
                     + " Its transactions could then no longer ack across those groups.");
         }
         cluster.nodes().stream()
-                .filter(node -> !replicas.room().containsKey(node.id()))
+                .filter(node -> !replicas.maxShardsByNode().containsKey(node.id()))
                 .forEach(node -> notes.add("Node " + node.id()
                         + " gets no replicas, since it does not respond or is short of disk space."));
         JsonObject view = new JsonObject()

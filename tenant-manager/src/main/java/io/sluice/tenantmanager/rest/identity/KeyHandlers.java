@@ -121,7 +121,7 @@ public final class KeyHandlers {
         GeneratedSecrets generator = generator(request);
         for (String name : names) {
             String secret = supplied.getString(name);
-            KeyMaterial.Made made = secret == null
+            KeyMaterial.HashedSecret made = secret == null
                     ? generator.make(KeyMaterial.Kind.DEVICE_KEY, name)
                     : RequestReader.supplied(secret, true, "secrets." + name);
             hashes.put(name, made.hash());
@@ -161,7 +161,7 @@ public final class KeyHandlers {
         if (oldValidMs == 0 && caller != null && caller.keyName().equals(name)) {
             generator.endsCredential();
         }
-        KeyMaterial.Made made = secret != null
+        KeyMaterial.HashedSecret made = secret != null
                 ? RequestReader.supplied(secret, ofDevice, "secret")
                 : generator.make(ofDevice ? KeyMaterial.Kind.DEVICE_KEY : KeyMaterial.Kind.KEY, name);
         Boolean supplied = secret != null || countsAsSupplied(generator) ? Boolean.TRUE : null;

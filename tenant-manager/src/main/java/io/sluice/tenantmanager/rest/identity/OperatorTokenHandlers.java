@@ -40,7 +40,7 @@ final class OperatorTokenHandlers {
 
     void make(Request request) {
         JsonObject body = request.body();
-        KeyMaterial.Made made = new GeneratedSecrets(request, clusterKeys, material)
+        KeyMaterial.HashedSecret made = new GeneratedSecrets(request, clusterKeys, material)
                 .make(KeyMaterial.Kind.OPERATOR_TOKEN, body.getString("name"));
         var command = new IdentityCommand.AddOperator(
                 body.getString("name"),
@@ -53,7 +53,7 @@ final class OperatorTokenHandlers {
     void rotate(Request request) {
         JsonObject body = Objects.requireNonNullElseGet(request.body(), JsonObject::new);
         GeneratedSecrets generator = new GeneratedSecrets(request, clusterKeys, material);
-        KeyMaterial.Made made = generator.make(KeyMaterial.Kind.OPERATOR_TOKEN, request.path("operator"));
+        KeyMaterial.HashedSecret made = generator.make(KeyMaterial.Kind.OPERATOR_TOKEN, request.path("operator"));
         var command = new IdentityCommand.RotateOperator(
                 request.path("operator"),
                 made.hash(),
@@ -69,7 +69,7 @@ final class OperatorTokenHandlers {
      * Runs the command, and responds with the token. On an older format version a retry is not logged, because the
      * control machine would treat it as a new request.
      */
-    private void run(Request request, IdentityCommand command, String name, KeyMaterial.Made made) {
+    private void run(Request request, IdentityCommand command, String name, KeyMaterial.HashedSecret made) {
         if (!state.has(FormatFeature.REPEATED_OPERATOR_TOKENS)
                 && state.identities().hasToken(name, made.hash())) {
             changes.unchanged(request, 200, view(name).put("token", made.key()));

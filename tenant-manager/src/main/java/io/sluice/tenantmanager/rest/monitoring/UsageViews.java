@@ -1,8 +1,8 @@
 package io.sluice.tenantmanager.rest.monitoring;
 
 import io.sluice.queuegroups.api.UsagePage;
-import io.sluice.tenantmanager.usage.UsageFigure;
 import io.sluice.tenantmanager.usage.UsageReport;
+import io.sluice.tenantmanager.usage.UsageStatistic;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -40,13 +40,13 @@ final class UsageViews {
         if (byQueue) {
             view.put("queue", sum.queue());
         }
-        UsageFigure.ALL.forEach(figure -> view.put(figure.label(), sum.values()[figure.ordinal()]));
+        UsageStatistic.ALL.forEach(figure -> view.put(figure.label(), sum.values()[figure.ordinal()]));
         return view;
     }
 
     static Buffer csv(UsageReport report, boolean byQueue) {
         Buffer out = Buffer.buffer(byQueue ? "time,tenant,tenantId,queue" : "time,tenant,tenantId");
-        UsageFigure.ALL.forEach(figure -> out.appendString("," + figure.label()));
+        UsageStatistic.ALL.forEach(figure -> out.appendString("," + figure.label()));
         for (UsageReport.Sum sum : report.records()) {
             out.appendString("\r\n" + time(sum.hour()) + "," + text(sum.tenant()) + "," + sum.tenantId());
             out.appendString(byQueue ? "," + text(sum.queue()) : "");

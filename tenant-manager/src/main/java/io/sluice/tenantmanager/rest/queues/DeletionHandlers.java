@@ -8,8 +8,8 @@ import io.sluice.queuegroups.api.ExpiryPage;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.state.AuditRecord;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
@@ -95,11 +95,11 @@ public final class DeletionHandlers {
 
     private void delete(Request request, String queue) {
         String group = request.path("group");
-        var retire = new KeepingCommand.RetireItem(request.path("tenant"), group, queue, keepMs(request), null);
+        var retire = new SoftDeleteCommand.RetireItem(request.path("tenant"), group, queue, keepMs(request), null);
         Future<ControlCommand> chosen =
                 request.isTrue("purge") ? Future.succeededFuture(retire.forGood()) : keepIfPossible(request, retire);
         chosen.onFailure(request.ctx()::fail).onSuccess(command -> {
-            if (request.parameter("keepMs") != null && !(command instanceof KeepingCommand)) {
+            if (request.parameter("keepMs") != null && !(command instanceof SoftDeleteCommand)) {
                 request.refuse(Problem.of(Refused.conflict(
                         "keepMs",
                         "the deletion cannot have a grace period:"
@@ -124,7 +124,7 @@ public final class DeletionHandlers {
      * Returns the command for a soft deletion. If that is not possible, it warns and returns a permanent deletion,
      * because programs delete queues in order to free capacity.
      */
-    private Future<ControlCommand> keepIfPossible(Request request, KeepingCommand.RetireItem retire) {
+    private Future<ControlCommand> keepIfPossible(Request request, SoftDeleteCommand.RetireItem retire) {
         TenantRecord tenant = state.tenant(retire.tenant());
         GroupRecord group = tenant == null ? null : tenant.groups().get(retire.group());
         Function<String, Future<ControlCommand>> forGood = reason -> {
@@ -139,7 +139,7 @@ public final class DeletionHandlers {
             // The control log decides whether the group exists, since this replica may lag.
             return Future.succeededFuture(retire);
         }
-        if (!KeepingRules.canKeep(state, group)) {
+        if (!SoftDeleteRules.canKeep(state, group)) {
             return forGood.apply("its messages are in memory");
         }
         return Future.all(survey(tenant, retire)).transform(asked -> {
@@ -148,7 +148,7 @@ public final class DeletionHandlers {
             }
             List<QueueSurvey> found = asked.result().list();
             KeptContents contents = contents(found, retire.queue().isEmpty());
-            ControlCommand counted = new KeepingCommand.RetireItem(
+            ControlCommand counted = new SoftDeleteCommand.RetireItem(
                     retire.tenant(), retire.group(), retire.queue(), retire.keepMs(), contents);
             return found.stream().anyMatch(QueueSurvey::quarantined)
                     ? forGood.apply("the group is quarantined")
@@ -158,7 +158,7 @@ public final class DeletionHandlers {
         });
     }
 
-    private List<Future<QueueSurvey>> survey(TenantRecord tenant, KeepingCommand.RetireItem retire) {
+    private List<Future<QueueSurvey>> survey(TenantRecord tenant, SoftDeleteCommand.RetireItem retire) {
         return tenant.withSiblings(retire.group()).stream()
                 .flatMap(part -> retire.queue().isEmpty()
                         ? Stream.of(surveys.all(part))
@@ -197,7 +197,7 @@ public final class DeletionHandlers {
         TenantRecord tenant = request.tenant(state);
         DeletedItem item = find(request, tenant, queue);
         String group = request.path("group");
-        var command = new KeepingCommand.UndeleteItem(
+        var command = new SoftDeleteCommand.UndeleteItem(
                 tenant.name(),
                 item.id(),
                 item.isGroup() ? request.parameter("as", group) : group,
@@ -223,7 +223,7 @@ public final class DeletionHandlers {
     }
 
     private void runUndeletion(
-            Request request, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem command) {
+            Request request, TenantRecord tenant, DeletedItem item, SoftDeleteCommand.UndeleteItem command) {
         expiry.report(ExpiryReports.Scope.of(tenant, item)).onSuccess(report -> {
             long expired =
                     report.rows().stream().mapToLong(ExpiryPage.Row::expiring).sum();
@@ -313,7 +313,8 @@ public final class DeletionHandlers {
         }
         changes.run(
                 request,
-                new KeepingCommand.EraseItems(tenant.name(), tenant.id(), List.of(item.id()), PurgeReceipt.REQUESTED),
+                new SoftDeleteCommand.EraseItems(
+                        tenant.name(), tenant.id(), List.of(item.id()), PurgeReceipt.REQUESTED),
                 done -> JsonObject.of("erased", view(tenant, item)));
     }
 

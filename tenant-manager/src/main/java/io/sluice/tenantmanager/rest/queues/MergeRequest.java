@@ -7,8 +7,8 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -137,7 +137,7 @@ final class MergeRequest {
 
     /** Returns the ids of this name's deletions whose merges have begun, as far as the audit log goes back. */
     private List<Long> begunIds(TenantRecord tenant) {
-        var undelete = new KeepingCommand.UndeleteItem(tenant.name(), /* id= */ 0, groupName, source);
+        var undelete = new SoftDeleteCommand.UndeleteItem(tenant.name(), /* id= */ 0, groupName, source);
         String target = undelete.target();
         return state.audit().values().stream()
                 .filter(each -> each.target().equals(target) && each.action().equals(undelete.action()))
@@ -186,7 +186,7 @@ final class MergeRequest {
             Optional<Successor> successor,
             Consumer<Request> plainly) {
         Refused refused = successor
-                .map(each -> KeepingRules.refuseMerge(address(name), deleted, each.options))
+                .map(each -> SoftDeleteRules.refuseMerge(address(name), deleted, each.options))
                 .orElse(null);
         if (successor.isEmpty() && item != null) {
             plainly.accept(request);
@@ -217,7 +217,7 @@ final class MergeRequest {
             request.warn("the messages and bindings of deletion " + id + " would go to " + address(name)
                     + ", by way of " + address(source) + ", which is deleted afterwards");
         }
-        var undelete = new KeepingCommand.UndeleteItem(
+        var undelete = new SoftDeleteCommand.UndeleteItem(
                 tenant.name(), item.id(), groupName, source, state.has(FormatFeature.QUEUE_ROLES) ? true : null);
         changes.then(request, ChangeOrder.of(undelete), outcome -> {
             Done done = (Done) outcome.result();

@@ -5,8 +5,8 @@ import io.sluice.protocol.FormatVersion;
 import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -53,7 +53,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
                             + FormatVersion.REMEDY + ")");
         } else if (tenant == null || parts.isEmpty()) {
             refuse(request, drop);
-        } else if (!KeepingRules.canKeep(state, parts.get(0).group())) {
+        } else if (!SoftDeleteRules.canKeep(state, parts.get(0).group())) {
             cannotKeep(request, drop, "its messages are in memory");
         } else {
             surveys.subscription(parts, drop.subscription(), 0)
@@ -111,7 +111,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
         KeptContents contents = durable.stream()
                 .map(part -> new KeptContents(part.messages(), part.bytes(), part.heapBytes()))
                 .reduce(KeptContents.NONE, KeptContents::plus);
-        var retire = new KeepingCommand.RetireSubscription(
+        var retire = new SoftDeleteCommand.RetireSubscription(
                 drop.tenant(),
                 drop.group(),
                 drop.queue(),
@@ -205,7 +205,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
         String as = request.parameter("as", name);
         changes.run(
                 request,
-                new KeepingCommand.UndeleteSubscription(tenant.name(), item.id(), group, queue, as),
+                new SoftDeleteCommand.UndeleteSubscription(tenant.name(), item.id(), group, queue, as),
                 done -> JsonObject.of(
                         "queue",
                         group + "/" + queue,

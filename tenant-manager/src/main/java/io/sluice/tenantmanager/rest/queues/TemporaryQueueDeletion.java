@@ -6,8 +6,8 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.Offboarding;
@@ -42,7 +42,7 @@ public record TemporaryQueueDeletion(
         GroupRecord group = request.group(tenant);
         if (request.isTrue("purge")
                 || !control.state().has(FormatFeature.KEPT_QUEUES)
-                || !KeepingRules.canKeep(control.state(), group)) {
+                || !SoftDeleteRules.canKeep(control.state(), group)) {
             withoutGrace(request);
             return;
         }
@@ -87,7 +87,7 @@ public record TemporaryQueueDeletion(
                 new ControlCommand.QueueSpec(queue.name(), options, Map.of()),
                 ControlCommand.PutQueue.Mode.CREATE);
         KeptContents contents = new KeptContents(queue.messages(), queue.bytes(), queue.heapBytes());
-        var retire = new KeepingCommand.RetireItem(
+        var retire = new SoftDeleteCommand.RetireItem(
                 tenant.name(),
                 group.name(),
                 queue.name(),

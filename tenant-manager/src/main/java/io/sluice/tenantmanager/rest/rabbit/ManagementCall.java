@@ -33,7 +33,7 @@ record ManagementCall(Request request, TenantRecord tenant, ControlState state) 
         String vhost = request.path("vhost");
         String name = RabbitServer.groupOf(vhost, tenant.name());
         GroupRecord group = name == null ? null : tenant.groups().get(name);
-        if (group == null || !group.ready() || group.holdsPartitions()) {
+        if (group == null || !group.ready() || group.isSibling()) {
             throw Declined.notFound("there is no vhost '" + vhost + "': use %2F or TENANT%2FGROUP."
                     + " The first AMQP login creates the group of a vhost");
         }

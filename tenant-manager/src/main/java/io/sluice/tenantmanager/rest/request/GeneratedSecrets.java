@@ -59,7 +59,7 @@ public final class GeneratedSecrets {
     }
 
     /** @param name of the API key or operator that gets the secret */
-    public KeyMaterial.Made make(KeyMaterial.Kind kind, String name) {
+    public KeyMaterial.HashedSecret make(KeyMaterial.Kind kind, String name) {
         request.ctx().put(IN_CONTEXT, this);
         return KeyMaterial.of(kind, keys.derive(PURPOSE, requestHash + name));
     }

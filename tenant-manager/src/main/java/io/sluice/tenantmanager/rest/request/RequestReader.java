@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestReader {
     private final KeyMaterial material;
-    private final Function<String, KeyMaterial.Made> generator;
+    private final Function<String, KeyMaterial.HashedSecret> generator;
     private final Map<String, String> keys = new TreeMap<>();
 
     /** Creates a reader for a request whose response shows no secret. */
@@ -193,13 +193,13 @@ public final class RequestReader {
             String hash = supplied(secret, false, field + "secret").hash();
             return new KeySpec(name, hash, permissions, expiry, material.make().hash());
         }
-        KeyMaterial.Made made = generator.apply(name);
+        KeyMaterial.HashedSecret made = generator.apply(name);
         keys.put(name, made.key());
         return new KeySpec(name, made.hash(), permissions, expiry);
     }
 
     /** @throws Declined if the secret is weak */
-    public static KeyMaterial.Made supplied(String secret, boolean ofDevice, String field) {
+    public static KeyMaterial.HashedSecret supplied(String secret, boolean ofDevice, String field) {
         String problem = SecretStrength.problem(secret, ofDevice);
         if (problem != null) {
             throw Declined.invalid(field, problem);

@@ -172,7 +172,7 @@ public final class RoutingChanges {
             return "group '" + group.name()
                     + "' is in memory, and would lose its policies: set the options of its queues";
         }
-        if (group.holdsPartitions() && state.has(FormatFeature.PARTITION_POLICIES)) {
+        if (group.isSibling() && state.has(FormatFeature.PARTITION_POLICIES)) {
             return "'" + group.name() + "' addresses a partition, which follows the policies of its queue: name group '"
                     + Partitions.home(group.name()) + "'";
         }

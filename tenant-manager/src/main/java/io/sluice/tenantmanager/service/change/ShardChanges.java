@@ -26,8 +26,8 @@ import io.sluice.tenantmanager.control.command.ControlCommand.Note;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -453,7 +453,7 @@ public final class ShardChanges {
      * Returns an order that changes nothing. It lets a request be refused for what the deletion would drop, before the
      * request takes its first step.
      */
-    public ChangeOrder checkSoftDeleteTemporary(TenantRecord tenant, KeepingCommand.RetireItem retire) {
+    public ChangeOrder checkSoftDeleteTemporary(TenantRecord tenant, SoftDeleteCommand.RetireItem retire) {
         return new Direct(
                 new Note(retire.action(), retire.target(), ""),
                 key -> ChangePermissions.deniedManage(key, retire.group(), retire.queue()),

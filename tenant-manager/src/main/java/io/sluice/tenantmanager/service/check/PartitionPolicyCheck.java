@@ -11,8 +11,8 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -115,8 +115,8 @@ public record PartitionPolicyCheck(ControlService control, DataShards shards) {
         TenantRecord tenant = control.state().tenant(command.target().split(":", 2)[0]);
         boolean defines = NamedQueues.of(command).findAny().isPresent();
         return tenant != null
-                && (defines || command instanceof KeepingCommand.UndeleteItem)
-                && tenant.groups().values().stream().anyMatch(GroupRecord::holdsPartitions);
+                && (defines || command instanceof SoftDeleteCommand.UndeleteItem)
+                && tenant.groups().values().stream().anyMatch(GroupRecord::isSibling);
     }
 
     /**

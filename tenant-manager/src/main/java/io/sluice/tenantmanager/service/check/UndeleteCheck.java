@@ -8,10 +8,10 @@ import io.sluice.queuegroups.api.SubscriptionSurvey;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.limits.LimitSettings;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -46,10 +46,10 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
     private record Restored(long bytes, long temporaryQueues) {}
 
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
-        if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
+        if (command instanceof SoftDeleteCommand.UndeleteSubscription undelete) {
             return check(undelete, requester);
         }
-        if (requester.key() == null || !(command instanceof KeepingCommand.UndeleteItem undelete)) {
+        if (requester.key() == null || !(command instanceof SoftDeleteCommand.UndeleteItem undelete)) {
             return Future.succeededFuture(Optional.empty());
         }
         TenantRecord tenant = control.state().tenant(undelete.tenant());
@@ -57,7 +57,7 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
                 ? null
                 : control.state().offboarding().items().of(tenant.id()).get(undelete.id());
         if (tenant == null || item == null) {
-            return Future.succeededFuture(Optional.of(KeepingRules.notKept()));
+            return Future.succeededFuture(Optional.of(SoftDeleteRules.notKept()));
         }
         LimitSettings limits = control.state().effectiveLimits(tenant);
         if (limits.quota(LimitName.STORAGE_BYTES) < 0 && limits.quota(LimitName.QUEUES) < 0) {
@@ -78,13 +78,13 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
      * Checks the undeletion of a subscription. Only the shards can check that its name is free, so they are queried for
      * an operator too.
      */
-    private Future<Optional<Refused>> check(KeepingCommand.UndeleteSubscription to, Requester requester) {
+    private Future<Optional<Refused>> check(SoftDeleteCommand.UndeleteSubscription to, Requester requester) {
         TenantRecord tenant = control.state().tenant(to.tenant());
         DeletedItem item = tenant == null
                 ? null
                 : control.state().offboarding().items().of(tenant.id()).get(to.id());
         if (tenant == null || item == null) {
-            return Future.succeededFuture(Optional.of(KeepingRules.notKept()));
+            return Future.succeededFuture(Optional.of(SoftDeleteRules.notKept()));
         }
         if (control.preview(to, requester.auditName()) instanceof Refused refused) {
             return Future.succeededFuture(Optional.of(refused));
@@ -105,7 +105,7 @@ public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shar
 
     private static Optional<Refused> obstacle(List<SubscriptionSurvey> found, String name) {
         if (found.stream().anyMatch(part -> !part.named().isEmpty())) {
-            return Optional.of(KeepingRules.taken("subscription", name, ""));
+            return Optional.of(SoftDeleteRules.taken("subscription", name, ""));
         } else if (found.stream().anyMatch(part -> part.runs() > SubscriptionSurvey.MAX_RUNS)) {
             return Optional.of(Refused.conflict(
                     "",

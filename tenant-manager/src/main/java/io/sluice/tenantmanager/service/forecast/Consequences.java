@@ -10,8 +10,8 @@ import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
@@ -64,8 +64,8 @@ public final class Consequences {
                         && control.state().tenant(put.tenant()) != null;
         return defines
                 || command instanceof OffboardingCommand.PurgeTenant
-                || command instanceof KeepingCommand.UndeleteItem
-                || command instanceof KeepingCommand.UndeleteSubscription
+                || command instanceof SoftDeleteCommand.UndeleteItem
+                || command instanceof SoftDeleteCommand.UndeleteSubscription
                 || DeletionConsequences.tenantOf(command) != null;
     }
 
@@ -89,7 +89,7 @@ public final class Consequences {
         if (after != null) {
             known.addAll(GrowthConsequences.of(before, after));
             known.addAll(deletions.erasedByForm(after));
-            queries.addAll(options.about(before, after, command instanceof KeepingCommand.UndeleteItem));
+            queries.addAll(options.about(before, after, command instanceof SoftDeleteCommand.UndeleteItem));
             queries.addAll(GrowthConsequences.about(shards, before, after));
             queries.addAll(sinks.about(before, after));
             queries.addAll(new MatchConsequences(surveys).about(before, after));
@@ -105,9 +105,9 @@ public final class Consequences {
     }
 
     private Future<List<Consequence>> displaced(ControlCommand command, TenantRecord tenant) {
-        KeptContents kept = command instanceof KeepingCommand.RetireItem retire
+        KeptContents kept = command instanceof SoftDeleteCommand.RetireItem retire
                 ? retire.contents()
-                : command instanceof KeepingCommand.RetireSubscription retire ? retire.contents() : null;
+                : command instanceof SoftDeleteCommand.RetireSubscription retire ? retire.contents() : null;
         return kept == null
                 ? Future.succeededFuture(List.of())
                 : control.eraser()
@@ -140,7 +140,7 @@ public final class Consequences {
     }
 
     /** Forecasts the deletion of a temporary queue that gets a grace period. */
-    public Future<Forecast> ofSoftDeletingTemporary(TenantRecord tenant, KeepingCommand.RetireItem retire) {
+    public Future<Forecast> ofSoftDeletingTemporary(TenantRecord tenant, SoftDeleteCommand.RetireItem retire) {
         List<Consequence> all = new ArrayList<>(deletions.known(retire, tenant));
         return routes.about(retire, tenant)
                 .findAny()

@@ -6,7 +6,7 @@ import io.sluice.queuegroups.api.QueueDetails;
 import io.sluice.queuegroups.api.QueueId;
 import io.sluice.queuegroups.api.QueueReports.Report;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -42,7 +42,7 @@ record DeferredNotes(ControlState state, DataShards shards) {
     Stream<ConsequenceQuery> about(ControlCommand command, TenantRecord tenant) {
         if (!state.has(FormatFeature.DEFERRED_MESSAGES)) {
             return Stream.empty();
-        } else if (command instanceof KeepingCommand.RetireItem retire) {
+        } else if (command instanceof SoftDeleteCommand.RetireItem retire) {
             return about(retire.forGood(), tenant);
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return about(tenant.group(delete.group()), "", DeferredNotes::ofDeletion);

@@ -9,8 +9,8 @@ import io.sluice.protocol.StartPosition;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.queuegroups.api.SubscriptionStats;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 record DeletionConsequences(Surveys surveys) {
     /** Returns the name of the tenant in which the command deletes or purges something, or null. */
     static @Nullable String tenantOf(ControlCommand command) {
-        boolean deletes = command instanceof KeepingCommand.RetireItem
-                || command instanceof KeepingCommand.RetireSubscription
-                || command instanceof KeepingCommand.EraseItems
+        boolean deletes = command instanceof SoftDeleteCommand.RetireItem
+                || command instanceof SoftDeleteCommand.RetireSubscription
+                || command instanceof SoftDeleteCommand.EraseItems
                 || command instanceof OffboardingCommand.RetireTenant
                 || command instanceof ControlCommand.DeleteTenant
                 || command instanceof ControlCommand.DeleteGroup
@@ -47,7 +47,7 @@ record DeletionConsequences(Surveys surveys) {
 
     /** Returns the losses that need no query, because their counts are in the command or in the control state. */
     List<Consequence> known(ControlCommand command, TenantRecord tenant) {
-        if (command instanceof KeepingCommand.RetireItem retire) {
+        if (command instanceof SoftDeleteCommand.RetireItem retire) {
             String address = retire.group() + (retire.queue().isEmpty() ? "" : "/" + retire.queue());
             return List.of(deleted(address, messages(retire.contents()))
                     .undoneBy("sluice " + (retire.queue().isEmpty() ? "group" : "queue") + " undelete " + tenant.name()
@@ -59,7 +59,7 @@ record DeletionConsequences(Surveys surveys) {
                             ? Consequence.UNCOUNTED
                             : retire.contents().messages());
             return List.of(retire.keepMs() == 0 ? loss : loss.undoneBy("sluice tenant undelete " + tenant.name()));
-        } else if (command instanceof KeepingCommand.EraseItems erase) {
+        } else if (command instanceof SoftDeleteCommand.EraseItems erase) {
             return erase.ids().stream()
                     .map(surveys.state().offboarding().items().of(tenant.id())::get)
                     .filter(Objects::nonNull)
@@ -172,7 +172,7 @@ record DeletionConsequences(Surveys surveys) {
                             parts,
                             row -> row.purgeable() - (Partitions.numberIn(purge.group()) == 0 ? row.forwarding() : 0),
                             sum -> purged(purge.group() + "/" + purge.queue(), sum)));
-        } else if (command instanceof KeepingCommand.RetireSubscription retire) {
+        } else if (command instanceof SoftDeleteCommand.RetireSubscription retire) {
             String undoCommand = "sluice queue undelete " + tenant.name() + " " + retire.group() + "/" + retire.queue()
                     + " --subscription " + retire.subscription().name();
             return about(

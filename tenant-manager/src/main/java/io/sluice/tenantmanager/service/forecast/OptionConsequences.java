@@ -9,7 +9,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
@@ -73,7 +73,7 @@ record OptionConsequences(Surveys surveys) {
                 queries.add(new ConsequenceQuery(
                         group, () -> surveys.some(group, changed).map(found -> excess(group, found))));
             }
-            if (!added.isEmpty() && group.ready() && !group.holdsPartitions()) {
+            if (!added.isEmpty() && group.ready() && !group.isSibling()) {
                 queries.add(new ConsequenceQuery(
                         group, ConsequenceQuery.IfUnavailable.PASS, () -> ofTemporaryQueues(group, added, undeletes)));
             }
@@ -116,7 +116,7 @@ record OptionConsequences(Surveys surveys) {
         ControlState state = surveys.state();
         TenantRecord tenant = state.has(FormatFeature.PARTITION_POLICIES) ? state.ownerOf(home.id()) : null;
         List<GroupRecord> groups =
-                tenant == null || home.holdsPartitions() ? List.of(home) : tenant.withSiblings(home.name());
+                tenant == null || home.isSibling() ? List.of(home) : tenant.withSiblings(home.name());
         return groups.stream()
                 .map(group -> new ConsequenceQuery(
                         group, () -> surveys.afterPolicyChange(group, change).map(found -> excess(group, found))))
@@ -235,7 +235,7 @@ record OptionConsequences(Surveys surveys) {
                 || !surveys.state().has(FormatFeature.LOSSLESS_REDEFINITION)
                 || !QueueSurvey.canTakeOver(own, defined)) {
             boolean mayMerge = surveys.state().has(FormatFeature.QUEUE_MERGES)
-                    && KeepingRules.refuseMerge(local.name(), defined, own) == null;
+                    && SoftDeleteRules.refuseMerge(local.name(), defined, own) == null;
             String remedy = undeletes
                     ? "--as keeps both" + (mayMerge ? ", and --merge combines them" : "")
                     : "a definition takes it over only with the same queue type, keySyntax and orderBy"
@@ -276,7 +276,7 @@ record OptionConsequences(Surveys surveys) {
 
     private static String address(GroupRecord group, QueueSurvey.Surveyed queue) {
         String alias = queue.ownOptions().get(QueueOption.ALIAS);
-        boolean firstOfSeveral = !group.holdsPartitions() && Partitions.count(queue.ownOptions()) > 1;
+        boolean firstOfSeveral = !group.isSibling() && Partitions.count(queue.ownOptions()) > 1;
         return (firstOfSeveral ? Partitions.address(group.name(), 0) : group.name()) + "/"
                 + (alias.isEmpty() ? queue.name() : alias);
     }

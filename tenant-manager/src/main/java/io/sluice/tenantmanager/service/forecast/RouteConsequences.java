@@ -6,7 +6,7 @@ import io.sluice.protocol.LocalQueueIds;
 import io.sluice.protocol.RoutingChange;
 import io.sluice.queuegroups.api.QueueSurvey;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -31,7 +31,7 @@ record RouteConsequences(Surveys surveys) {
             return ofDeleting(tenant, delete.group(), delete.queue());
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return ofDeleting(tenant, delete.group(), "");
-        } else if (command instanceof KeepingCommand.RetireItem retire && retire.contents() != null) {
+        } else if (command instanceof SoftDeleteCommand.RetireItem retire && retire.contents() != null) {
             return ofDeleting(tenant, retire.group(), retire.queue());
         } else if (command instanceof ControlCommand.DeleteTenant) {
             return tenant.homeGroups().values().stream().map(this::ofGroup);

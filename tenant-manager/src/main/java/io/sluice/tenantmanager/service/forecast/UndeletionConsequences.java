@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.service.forecast;
 import io.sluice.protocol.FormatFeature;
 import io.sluice.protocol.GroupForm;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.QueuePart;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -19,15 +19,15 @@ record UndeletionConsequences(Surveys surveys) {
 
     /** @param after the tenant as the command leaves it */
     List<ConsequenceQuery> about(ControlCommand command, TenantRecord after) {
-        if (command instanceof KeepingCommand.UndeleteSubscription to) {
+        if (command instanceof SoftDeleteCommand.UndeleteSubscription to) {
             return after.parts(to.group(), to.queue()).stream()
                     .map(part -> new ConsequenceQuery(part.group(), () -> ofSubscription(part, to)))
                     .toList();
         }
-        return command instanceof KeepingCommand.UndeleteItem to ? aboutItem(to, after) : List.of();
+        return command instanceof SoftDeleteCommand.UndeleteItem to ? aboutItem(to, after) : List.of();
     }
 
-    private List<ConsequenceQuery> aboutItem(KeepingCommand.UndeleteItem to, TenantRecord after) {
+    private List<ConsequenceQuery> aboutItem(SoftDeleteCommand.UndeleteItem to, TenantRecord after) {
         DeletedItem item = surveys.state().offboarding().items().of(after.id()).get(to.id());
         if (item == null) {
             return List.of();
@@ -51,7 +51,7 @@ record UndeletionConsequences(Surveys surveys) {
                 .toList();
     }
 
-    private Future<List<Consequence>> ofSubscription(QueuePart part, KeepingCommand.UndeleteSubscription to) {
+    private Future<List<Consequence>> ofSubscription(QueuePart part, SoftDeleteCommand.UndeleteSubscription to) {
         return surveys.subscription(List.of(part), to.subscription(), to.id()).map(found -> {
             long count = found.get(0).messages();
             String subject = part.address() + ": subscription '" + to.subscription() + "' ";

@@ -110,9 +110,8 @@ public record Surveys(ControlState state, DataShards shards) {
 
     /** Returns the home group of a sibling group whose queues take policies, and otherwise null. */
     private @Nullable GroupRecord homeOf(GroupRecord group) {
-        TenantRecord tenant = group.holdsPartitions() && state.has(FormatFeature.PARTITION_POLICIES)
-                ? state.ownerOf(group.id())
-                : null;
+        TenantRecord tenant =
+                group.isSibling() && state.has(FormatFeature.PARTITION_POLICIES) ? state.ownerOf(group.id()) : null;
         return tenant == null ? null : tenant.groups().get(Partitions.home(group.name()));
     }
 

@@ -10,10 +10,10 @@ import io.sluice.tenantmanager.admission.Usage;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
 import io.sluice.tenantmanager.control.command.PlacementCommand;
 import io.sluice.tenantmanager.control.command.ShareCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.GroupStorage;
@@ -79,7 +79,7 @@ public final class Removals {
         } else if (command instanceof ControlCommand.DeleteTenant
                 || command instanceof OffboardingCommand.RetireTenant) {
             return ofTenant(tenant);
-        } else if (command instanceof KeepingCommand.RetireItem retire) {
+        } else if (command instanceof SoftDeleteCommand.RetireItem retire) {
             return retire.queue().isEmpty()
                     ? ofGroup(tenant, retire.group())
                     : ofQueue(tenant, retire.group(), retire.queue(), /* deletes= */ true);
@@ -91,7 +91,7 @@ public final class Removals {
             return ofQueue(tenant, purge.group(), purge.queue(), /* deletes= */ false);
         } else if (command instanceof ControlCommand.DropSubscription drop) {
             return ofSubscription(tenant, drop.group(), drop.queue(), drop.subscription());
-        } else if (command instanceof KeepingCommand.RetireSubscription retire) {
+        } else if (command instanceof SoftDeleteCommand.RetireSubscription retire) {
             return of(retire.forGood(), result, assumed);
         } else if (command instanceof IdentityCommand.PutTrust put) {
             ClientTrust before = control.state().identities().trustOf(name);

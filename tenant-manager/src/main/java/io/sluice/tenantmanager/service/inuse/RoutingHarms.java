@@ -114,7 +114,7 @@ public final class RoutingHarms {
     private boolean isOfPolicy() {
         return subject.change.feature() == FormatFeature.POLICIES
                 && subject.group.ready()
-                && !subject.group.holdsPartitions()
+                && !subject.group.isSibling()
                 && control.state().has(FormatFeature.PARTITION_POLICIES);
     }
 

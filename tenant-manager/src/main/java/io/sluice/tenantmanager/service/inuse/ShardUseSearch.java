@@ -338,7 +338,7 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 .filter(queue -> queue.form() == GroupForm.STREAM)
                 .map(queue -> queue.lastingId(tenant.id()))
                 .toList();
-        return () -> topicIds.isEmpty() || group.holdsPartitions() || !group.ready()
+        return () -> topicIds.isEmpty() || group.isSibling() || !group.ready()
                 ? Future.succeededFuture(List.of())
                 : consumerGroups(target, group, topicIds, "").otherwise(unavailable(target, group));
     }

@@ -15,13 +15,13 @@ import io.sluice.tenantmanager.control.command.ControlCommand.KeySpec;
 import io.sluice.tenantmanager.control.command.ControlCommand.QueueSpec;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.IdentityCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.KeptKeyCommand;
 import io.sluice.tenantmanager.control.command.LimitCommand;
 import io.sluice.tenantmanager.control.command.ShareCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
-import io.sluice.tenantmanager.control.rules.KeepingRules;
+import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -60,11 +60,11 @@ public record ChangePermissions(ControlState state, boolean force) {
             return Refused.notFound("there is no tenant '" + name + "'");
         } else if (command instanceof LimitCommand.PatchRules patch) {
             return LimitRuleAccess.check(key, tenant, state.effectiveLimits(tenant), patch);
-        } else if (command instanceof KeepingCommand.UndeleteItem undelete) {
+        } else if (command instanceof SoftDeleteCommand.UndeleteItem undelete) {
             return ofItems(tenant, List.of(undelete.id()), item -> ofReturn(key, tenant, item, undelete));
-        } else if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
+        } else if (command instanceof SoftDeleteCommand.UndeleteSubscription undelete) {
             return Refused.forbidden(deniedManage(key, undelete.group(), undelete.queue()));
-        } else if (command instanceof KeepingCommand.EraseItems erase) {
+        } else if (command instanceof SoftDeleteCommand.EraseItems erase) {
             return ofItems(tenant, erase.ids(), item -> deniedItem(key, tenant, item));
         } else if (command instanceof KeptKeyCommand kept) {
             return ofKeptKeys(key, tenant, kept);
@@ -84,9 +84,9 @@ public record ChangePermissions(ControlState state, boolean force) {
                     put.namesOwnership() ? deniedManage(key, ALL, ALL) : null,
                     firstDenial(put.groups().stream().map(group -> ofGroup(key, tenant, group)))));
             return denied != null ? denied : firstDenial(put.keys().stream().map(spec -> ofKey(key, tenant, spec)));
-        } else if (command instanceof KeepingCommand.RetireItem retire) {
+        } else if (command instanceof SoftDeleteCommand.RetireItem retire) {
             return ofQueues(key, tenant, retire.forGood());
-        } else if (command instanceof KeepingCommand.RetireSubscription retire) {
+        } else if (command instanceof SoftDeleteCommand.RetireSubscription retire) {
             return ofQueues(key, tenant, retire.forGood());
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return deniedManage(key, delete.group(), ALL);
@@ -144,7 +144,7 @@ public record ChangePermissions(ControlState state, boolean force) {
         List<DeletedItem> items =
                 ids.stream().map(kept::get).filter(Objects::nonNull).toList();
         return items.size() < ids.size()
-                ? KeepingRules.notKept()
+                ? SoftDeleteRules.notKept()
                 : Refused.forbidden(firstDenial(items.stream().map(denial)));
     }
 
@@ -162,7 +162,7 @@ public record ChangePermissions(ControlState state, boolean force) {
      * fall under other permissions.
      */
     private @Nullable String ofReturn(
-            Principal key, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
+            Principal key, TenantRecord tenant, DeletedItem item, SoftDeleteCommand.UndeleteItem to) {
         String group = tenant.present(item.home()).name();
         if (!item.isGroup()
                 && group.equals(to.group())
@@ -208,7 +208,7 @@ public record ChangePermissions(ControlState state, boolean force) {
         for (long id : ids) {
             KeptKey kept = state.offboarding().keys().of(tenant.id()).get(id);
             if (kept == null) {
-                return KeepingRules.notKept();
+                return SoftDeleteRules.notKept();
             }
             permissions.addAll(kept.key().permissions());
         }

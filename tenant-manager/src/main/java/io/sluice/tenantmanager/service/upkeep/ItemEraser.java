@@ -2,8 +2,8 @@ package io.sluice.tenantmanager.service.upkeep;
 
 import io.sluice.config.HeapAccount;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.KeptKeyCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
@@ -162,7 +162,7 @@ public final class ItemEraser implements AutoCloseable {
                     .forEach(item -> LOG.warn(
                             "erasing deleted {} of tenant {} early: {}", item.describe(), tenant.name(), reason));
         }
-        return new KeepingCommand.EraseItems(
+        return new SoftDeleteCommand.EraseItems(
                 tenant.name(), tenant.id(), items.stream().map(DeletedItem::id).toList(), reason);
     }
 

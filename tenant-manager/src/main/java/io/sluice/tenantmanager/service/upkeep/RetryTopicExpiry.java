@@ -7,7 +7,7 @@ import io.sluice.queuegroups.api.ShardQuestion;
 import io.sluice.queuegroups.api.UsePage;
 import io.sluice.queuegroups.api.command.DeclareCommand;
 import io.sluice.tenantmanager.control.command.ControlCommand;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
 import io.sluice.tenantmanager.control.tenants.KeptContents;
@@ -139,8 +139,8 @@ public final class RetryTopicExpiry implements AutoCloseable {
     }
 
     private Future<Void> closeAndDelete(TenantRecord tenant, GroupRecord group, QueueRecord topic) {
-        ControlCommand delete =
-                new KeepingCommand.RetireItem(tenant.name(), group.name(), topic.name(), GRACE_MS, KeptContents.NONE);
+        ControlCommand delete = new SoftDeleteCommand.RetireItem(
+                tenant.name(), group.name(), topic.name(), GRACE_MS, KeptContents.NONE);
         if (!isUnchanged(tenant, group, topic) || !isValid.test(delete)) {
             return Future.succeededFuture();
         }

@@ -130,7 +130,7 @@ class PlacementRulesTest {
         apply(new NodeCommand.AddNode("n5", "127.0.0.1", 1));
         settle();
         assertThat(state.cluster().replicas().get(0)).containsExactly("n1", "n2", "n3");
-        assertThat(state.cluster().heldBy("n5")).isPositive();
+        assertThat(state.cluster().shardCountOf("n5")).isPositive();
         refuses(new NodeCommand.RemoveNode("n1"), "tenant 'acme' names node n1");
         apply(dedicated("acme"));
         assertThat(apply(new NodeCommand.RemoveNode("n1"))).isInstanceOf(Done.class);

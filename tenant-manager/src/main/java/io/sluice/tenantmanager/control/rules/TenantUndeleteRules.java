@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the undelete of a soft-deleted tenant, which gets back its ids, API keys, logins and placement. */
-final class UndeleteRules {
-    private UndeleteRules() {}
+final class TenantUndeleteRules {
+    private TenantUndeleteRules() {}
 
     static @Nullable Refused undelete(ChangeSet pending, DeletedTenant deleted, String name) {
         Refused refused = check(pending.state(), deleted.record(), name);
@@ -33,8 +33,8 @@ final class UndeleteRules {
         }
         TenantRecord named = deleted.record().withName(name);
         TreeMap<String, GroupRecord> groups = new TreeMap<>(named.groups());
-        groups.replaceAll(
-                (same, group) -> GroupStorage.of(group.shard()) == GroupStorage.MEMORY ? recreate(pending, group) : group);
+        groups.replaceAll((same, group) ->
+                GroupStorage.of(group.shard()) == GroupStorage.MEMORY ? recreate(pending, group) : group);
         TenantRecord tenant = named.withGroups(groups, pending.timeMs());
         groups.values().forEach(group -> define(pending, tenant, group));
         pending.tenant = tenant;

@@ -14,22 +14,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-class ImportRoomTest {
+class ImportMemoryTest {
     private static final long MB = 1 << 20;
 
     private final HeapAccount heap = new HeapAccount(260 * MB);
     private final TransferQueue.Ticket impatient = new TransferQueue(1, 0).enter(() -> {});
 
-    private ImportRoom admit(long heapMb, long usedMb, Long stateBytes) throws IOException {
+    private ImportMemory admit(long heapMb, long usedMb, Long stateBytes) throws IOException {
         heap.charge(1, HeapUse.BACKLOG, usedMb * MB - heap.usedBytes());
-        ImportRoom room = new ImportRoom(heapMb * MB, heap, impatient);
+        ImportMemory room = new ImportMemory(heapMb * MB, heap, impatient);
         room.admit(80 << 20, 80 * MB, stateBytes);
         return room;
     }
 
     @Test
     void takesOneLargeTenantAtATime() throws IOException {
-        ImportRoom first = admit(512, 0, 120 * MB);
+        ImportMemory first = admit(512, 0, 120 * MB);
         assertThatThrownBy(() -> admit(512, 0, 120 * MB)).hasMessageContaining("another large tenant");
         first.close();
         admit(512, 0, 120 * MB).close();
@@ -41,7 +41,7 @@ class ImportRoomTest {
         ArchiveWriter writer = new ArchiveWriter(archive, 0);
         writer.write(new Item.ImagePart(ByteBuffer.allocate(1 << 20)));
         writer.finish();
-        try (ImportRoom room = new ImportRoom(512 * MB, heap, impatient)) {
+        try (ImportMemory room = new ImportMemory(512 * MB, heap, impatient)) {
             room.partEnded();
             ArchiveReader cut =
                     new ArchiveReader(new ByteArrayInputStream(archive.toByteArray(), 0, 100), 2 * MB, room);
@@ -57,11 +57,11 @@ class ImportRoomTest {
     @Test
     void aFullNodeTakesTheLargestRecordAndImageOfOneImportAtATime() throws IOException {
         heap.charge(1, HeapUse.BACKLOG, 300 * MB);
-        ImportRoom first = new ImportRoom(512 * MB, heap, impatient);
+        ImportMemory first = new ImportMemory(512 * MB, heap, impatient);
         first.admitRecord(32 << 20);
         first.admit(16 << 20, 16 * MB, null);
 
-        ImportRoom second = new ImportRoom(512 * MB, heap, impatient);
+        ImportMemory second = new ImportMemory(512 * MB, heap, impatient);
         assertThatThrownBy(() -> second.admitRecord(1 << 20)).hasMessageContaining("no memory for another import");
         first.close();
         second.admitRecord(1 << 20);
@@ -70,8 +70,8 @@ class ImportRoomTest {
     @Test
     void importsOnAFullNodeNeedTheLoanOnlyForOneImageAtATime() throws IOException {
         heap.charge(1, HeapUse.BACKLOG, 300 * MB);
-        try (ImportRoom first = new ImportRoom(512 * MB, heap, impatient);
-                ImportRoom second = new ImportRoom(512 * MB, heap, impatient)) {
+        try (ImportMemory first = new ImportMemory(512 * MB, heap, impatient);
+                ImportMemory second = new ImportMemory(512 * MB, heap, impatient)) {
             first.partEnded();
             second.partEnded();
             second.admitRecord(30 << 20);
@@ -97,8 +97,8 @@ class ImportRoomTest {
 
     @Test
     void anImportWaitsUntilTheOtherOneEnds() throws IOException {
-        ImportRoom first = admit(512, 0, 120 * MB);
-        try (ImportRoom second = new ImportRoom(512 * MB, heap, new TransferQueue(1, 60_000).enter(first::close))) {
+        ImportMemory first = admit(512, 0, 120 * MB);
+        try (ImportMemory second = new ImportMemory(512 * MB, heap, new TransferQueue(1, 60_000).enter(first::close))) {
             second.admit(80 << 20, 80 * MB, 120 * MB);
             assertThatThrownBy(() -> admit(512, 0, 120 * MB)).hasMessageContaining("another large tenant");
         }
@@ -106,12 +106,12 @@ class ImportRoomTest {
 
     @Test
     void anImportMustFitBesideTheTenantThatItHasWaitedFor() throws IOException {
-        ImportRoom first = admit(512, 0, 120 * MB);
+        ImportMemory first = admit(512, 0, 120 * MB);
         TransferQueue.Ticket ticket = new TransferQueue(1, 60_000).enter(() -> {
             heap.charge(2, HeapUse.BACKLOG, 120 * MB);
             first.close();
         });
-        try (ImportRoom second = new ImportRoom(512 * MB, heap, ticket)) {
+        try (ImportMemory second = new ImportMemory(512 * MB, heap, ticket)) {
             assertThatThrownBy(() -> second.admit(80 << 20, 80 * MB, 120 * MB)).hasMessageContaining("SLUICE_HEAP");
         }
     }

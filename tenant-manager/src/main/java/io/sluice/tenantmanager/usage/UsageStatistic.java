@@ -3,7 +3,7 @@ package io.sluice.tenantmanager.usage;
 import java.util.List;
 
 /** The statistics of a usage record. Blocks in the log store them in this order, so add new ones at the end. */
-public enum UsageFigure {
+public enum UsageStatistic {
     PUBLISHED("published"),
     PUBLISHED_BYTES("publishedBytes"),
     DELIVERED("delivered"),
@@ -15,11 +15,11 @@ public enum UsageFigure {
     CONNECTIONS("connections"),
     HELD_BACK_MS("heldBackMs");
 
-    public static final List<UsageFigure> ALL = List.of(values());
+    public static final List<UsageStatistic> ALL = List.of(values());
 
     private final String label;
 
-    UsageFigure(String label) {
+    UsageStatistic(String label) {
         this.label = label;
     }
 

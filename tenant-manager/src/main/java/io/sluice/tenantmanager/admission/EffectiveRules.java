@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for any thread.
  */
-final class RulesInForce {
+final class EffectiveRules {
     private final TokenSource source;
     private final RuleReport.Sink sink;
     private List<ScopedLimit> rules = List.of();
@@ -32,7 +32,7 @@ final class RulesInForce {
     private volatile RuleGates operations = RuleGates.NONE;
     private volatile List<RuleReport> quotas = List.of();
 
-    RulesInForce(TokenSource source, RuleReport.Sink sink) {
+    EffectiveRules(TokenSource source, RuleReport.Sink sink) {
         this.source = source;
         this.sink = sink;
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that soft-delete, undelete and erase a tenant's queues, groups and subscriptions. */
-public sealed interface KeepingCommand extends ControlCommand {
+public sealed interface SoftDeleteCommand extends ControlCommand {
     String tenant();
 
     @Override
@@ -26,7 +26,7 @@ public sealed interface KeepingCommand extends ControlCommand {
             String group,
             String queue,
             long keepMs,
-            @Nullable KeptContents contents) implements KeepingCommand {
+            @Nullable KeptContents contents) implements SoftDeleteCommand {
         /** The same deletion without a grace period. */
         public ControlCommand forGood() {
             return queue.isEmpty()
@@ -56,7 +56,7 @@ public sealed interface KeepingCommand extends ControlCommand {
             long id,
             String group,
             String queue,
-            @Nullable Boolean merge) implements KeepingCommand {
+            @Nullable Boolean merge) implements SoftDeleteCommand {
         public UndeleteItem(String tenant, long id, String group, String queue) {
             this(tenant, id, group, queue, null);
         }
@@ -95,7 +95,7 @@ public sealed interface KeepingCommand extends ControlCommand {
             long keepMs,
             KeptContents contents,
             List<Long> belowIds)
-            implements KeepingCommand {
+            implements SoftDeleteCommand {
         /** The same deletion without a grace period. */
         public ControlCommand.DropSubscription forGood() {
             return new ControlCommand.DropSubscription(tenant, group, queue, subscription.name(), true);
@@ -119,7 +119,7 @@ public sealed interface KeepingCommand extends ControlCommand {
 
     /** @param subscription its name from now on */
     record UndeleteSubscription(String tenant, long id, String group, String queue, String subscription)
-            implements KeepingCommand {
+            implements SoftDeleteCommand {
         @Override
         public int since() {
             return FormatFeature.KEPT_SUBSCRIPTIONS.since();
@@ -137,7 +137,7 @@ public sealed interface KeepingCommand extends ControlCommand {
     }
 
     /** Erases soft-deleted items permanently. The tenant may itself be soft-deleted. */
-    record EraseItems(String tenant, long tenantId, List<Long> ids, String reason) implements KeepingCommand {
+    record EraseItems(String tenant, long tenantId, List<Long> ids, String reason) implements SoftDeleteCommand {
         @Override
         public String action() {
             return "erase deleted";

@@ -7,7 +7,7 @@ import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.DeletedTenant;
@@ -24,29 +24,29 @@ import org.jspecify.annotations.Nullable;
  * Decides the commands that soft-delete, undelete and erase queues, groups and subscriptions. A soft-deleted item stays
  * in its shard until its grace period ends.
  */
-public final class KeepingRules {
-    private KeepingRules() {}
+public final class SoftDeleteRules {
+    private SoftDeleteRules() {}
 
-    public static @Nullable Refused decide(ChangeSet pending, KeepingCommand command) {
-        if (command instanceof KeepingCommand.EraseItems erase) {
+    public static @Nullable Refused decide(ChangeSet pending, SoftDeleteCommand command) {
+        if (command instanceof SoftDeleteCommand.EraseItems erase) {
             return erase(pending, erase);
         }
         TenantRecord tenant = pending.state().tenant(command.tenant());
         if (tenant == null) {
             return TenantRules.noTenant(command.tenant());
         }
-        if (command instanceof KeepingCommand.RetireSubscription retire) {
-            return SubscriptionKeeping.retire(pending, tenant, retire);
-        } else if (command instanceof KeepingCommand.UndeleteSubscription undelete) {
-            return SubscriptionKeeping.undelete(pending, tenant, undelete);
-        } else if (command instanceof KeepingCommand.UndeleteItem undelete) {
+        if (command instanceof SoftDeleteCommand.RetireSubscription retire) {
+            return SubscriptionDeleteRules.retire(pending, tenant, retire);
+        } else if (command instanceof SoftDeleteCommand.UndeleteSubscription undelete) {
+            return SubscriptionDeleteRules.undelete(pending, tenant, undelete);
+        } else if (command instanceof SoftDeleteCommand.UndeleteItem undelete) {
             DeletedItem item = itemsOf(pending, tenant).get(undelete.id());
             pending.beyondQuotas = pending.passesQuotas(command);
             return item == null || item.isSubscription()
                     ? notKept()
-                    : ItemReturn.undelete(pending, tenant, item, undelete);
+                    : ItemUndeleteRules.undelete(pending, tenant, item, undelete);
         }
-        return retire(pending, tenant, (KeepingCommand.RetireItem) command);
+        return retire(pending, tenant, (SoftDeleteCommand.RetireItem) command);
     }
 
     public static Refused notKept() {
@@ -96,7 +96,8 @@ public final class KeepingRules {
                         .noneMatch(task -> task.groupId() == group.id() && ShardNumbers.isMemoryShard(task.toShard()));
     }
 
-    private static @Nullable Refused retire(ChangeSet pending, TenantRecord tenant, KeepingCommand.RetireItem retire) {
+    private static @Nullable Refused retire(
+            ChangeSet pending, TenantRecord tenant, SoftDeleteCommand.RetireItem retire) {
         GroupRecord group = tenant.groups().get(retire.group());
         List<GroupRecord> parts = new ArrayList<>();
         pending.keptParts = group != null && canKeep(pending.state(), group) ? parts : null;
@@ -119,7 +120,7 @@ public final class KeepingRules {
         return refused;
     }
 
-    private static @Nullable Refused erase(ChangeSet pending, KeepingCommand.EraseItems erase) {
+    private static @Nullable Refused erase(ChangeSet pending, SoftDeleteCommand.EraseItems erase) {
         DeletedTenant deleted = pending.state().offboarding().kept().get(erase.tenantId());
         TenantRecord tenant =
                 deleted != null ? deleted.record() : pending.state().tenant(erase.tenant());
@@ -153,7 +154,8 @@ public final class KeepingRules {
             if (item.isGroup()) {
                 pending.deleteGroup(tenant, part);
             } else if (item.isSubscription()) {
-                SubscriptionKeeping.erase(pending, tenant, item, present(pending, tenant, part), item.queueIn(part));
+                SubscriptionDeleteRules.erase(
+                        pending, tenant, item, present(pending, tenant, part), item.queueIn(part));
             } else {
                 pending.deleteQueue(tenant, present(pending, tenant, part), item.queueIn(part));
             }

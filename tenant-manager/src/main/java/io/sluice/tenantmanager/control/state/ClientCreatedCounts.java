@@ -6,8 +6,8 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.queuegroups.api.TenantCounts;
 import io.sluice.tenantmanager.control.command.ControlCommand;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NamedQueues;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.limits.LimitName;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.tenants.QueueRecord;
@@ -29,12 +29,13 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptions the number of subscriptions that no definition declares
  * @param mostSubscriptions the proposer's {@code groups.maxSubscriptionsPerTenant}
  */
-public record ClientMade(int localQueues, long subscriptions, int mostSubscriptions) {
+public record ClientCreatedCounts(int localQueues, long subscriptions, int mostSubscriptions) {
 
     /** Returns the counts for a command, or null if it needs none or the cluster's format version cannot log them. */
-    public static @Nullable ClientMade of(ControlCommand command, ControlState state, DataShards shards) {
+    public static @Nullable ClientCreatedCounts of(ControlCommand command, ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
-                || NamedQueues.of(command).findAny().isEmpty() && !(command instanceof KeepingCommand.UndeleteItem)) {
+                || NamedQueues.of(command).findAny().isEmpty()
+                        && !(command instanceof SoftDeleteCommand.UndeleteItem)) {
             return null;
         }
         TenantRecord tenant = state.tenant(command.target().split(":", 2)[0]);
@@ -42,7 +43,7 @@ public record ClientMade(int localQueues, long subscriptions, int mostSubscripti
         // briefly count twice.
         long confirmed = tenant == null ? 0 : confirmedSubscriptions(state, tenant);
         return shards.census(tenant == null ? 0 : tenant.id())
-                .map(census -> new ClientMade(
+                .map(census -> new ClientCreatedCounts(
                         census.counts().localQueues(),
                         Math.max(0, census.counts().subscriptions() - confirmed),
                         census.mostSubscriptions()))

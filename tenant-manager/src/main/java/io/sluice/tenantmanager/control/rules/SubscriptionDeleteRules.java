@@ -6,7 +6,7 @@ import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand;
 import io.sluice.queuegroups.api.command.SoftDeleteSubscriptionCommand.Step;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.tenants.DeletedItem;
 import io.sluice.tenantmanager.control.tenants.GroupRecord;
@@ -25,16 +25,17 @@ import org.jspecify.annotations.Nullable;
  * Decides the soft deletion, undelete and erasure of a subscription. Each partition gets a task, so a recorded change
  * reaches all of them.
  */
-final class SubscriptionKeeping {
-    private SubscriptionKeeping() {}
+final class SubscriptionDeleteRules {
+    private SubscriptionDeleteRules() {}
 
-    static @Nullable Refused retire(ChangeSet pending, TenantRecord tenant, KeepingCommand.RetireSubscription retire) {
+    static @Nullable Refused retire(
+            ChangeSet pending, TenantRecord tenant, SoftDeleteCommand.RetireSubscription retire) {
         Refused refused = GroupRules.dropSubscription(pending, retire.forGood());
         if (refused != null) {
             return refused;
         }
         List<QueuePart> parts = tenant.parts(retire.group(), retire.queue());
-        if (!KeepingRules.canKeep(pending.state(), parts.get(0).group())) {
+        if (!SoftDeleteRules.canKeep(pending.state(), parts.get(0).group())) {
             return Refused.conflict("", "group '" + retire.group() + "' moves to memory: send the request again");
         }
         if (parts.size() != retire.belowIds().size()
@@ -88,11 +89,12 @@ final class SubscriptionKeeping {
                 .anyMatch(open -> open.step() != Step.ERASE);
     }
 
-    static @Nullable Refused undelete(ChangeSet pending, TenantRecord tenant, KeepingCommand.UndeleteSubscription to) {
+    static @Nullable Refused undelete(
+            ChangeSet pending, TenantRecord tenant, SoftDeleteCommand.UndeleteSubscription to) {
         DeletedItem item = pending.state().offboarding().items().of(tenant.id()).get(to.id());
         DurablePage.Durable was = item == null ? null : item.subscription();
         if (item == null || was == null) {
-            return KeepingRules.notKept();
+            return SoftDeleteRules.notKept();
         }
         List<QueuePart> parts = tenant.parts(to.group(), to.queue());
         QueueRecord queue = parts.isEmpty() ? null : parts.get(0).queue();
@@ -108,19 +110,19 @@ final class SubscriptionKeeping {
         }
         if (queue.declaredSubscriptions().containsKey(name)
                 || queue.options().get(QueueOption.DEFAULT_SUBSCRIPTION).equals(name)) {
-            return KeepingRules.taken("subscription", name, "");
+            return SoftDeleteRules.taken("subscription", name, "");
         }
         pending.tenant = tenant;
         pending.changes.add(Change.create("subscription '" + name + "' of queue " + to.group() + "/" + to.queue()
                 + " from deletion " + item.id()));
-        KeepingRules.end(pending, item);
-        parts.forEach(part -> tell(pending, tenant, part, Step.UNDELETE, item.id(), as));
+        SoftDeleteRules.end(pending, item);
+        parts.forEach(part -> addTask(pending, tenant, part, Step.UNDELETE, item.id(), as));
         return null;
     }
 
     static void erase(ChangeSet pending, TenantRecord tenant, DeletedItem item, GroupRecord group, QueueRecord queue) {
         DurablePage.Durable was = Objects.requireNonNull(item.subscription());
-        tell(pending, tenant, new QueuePart(group, queue), Step.ERASE, item.id(), was);
+        addTask(pending, tenant, new QueuePart(group, queue), Step.ERASE, item.id(), was);
     }
 
     /**
@@ -130,7 +132,7 @@ final class SubscriptionKeeping {
     static void redefined(ChangeSet pending, TenantRecord tenant, QueueRecord queue) {
         for (DeletedItem item : pending.state().offboarding().items().subscriptionsOf(queue.id())) {
             if (item.queueIn(item.home()).form() != queue.form()) {
-                KeepingRules.erase(pending, tenant, item, "its queue gets another form");
+                SoftDeleteRules.erase(pending, tenant, item, "its queue gets another form");
             }
         }
     }
@@ -142,7 +144,7 @@ final class SubscriptionKeeping {
                 .forEach(item -> state.items().put(item.inQueue(name))));
     }
 
-    static void tell(
+    static void addTask(
             ChangeSet pending,
             TenantRecord tenant,
             QueuePart part,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the heap account has no capacity, the import waits for the <em>loan</em>, which lets one import at a time
  * exceed the account. <em>Confined to:</em> one thread.
  */
-final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
+final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable {
     /** Images up to the heap divided by this number fit, however large their decoded state is. */
     private static final int SAFE_SHARE = 32;
 
@@ -41,7 +41,7 @@ final class ImportRoom implements ArchiveReader.RecordAdmission, AutoCloseable {
     private long totalBytes;
 
     /** @param ticket waits for the loan if the heap account has no capacity */
-    ImportRoom(long maxBytes, HeapAccount heap, TransferQueue.Ticket ticket) {
+    ImportMemory(long maxBytes, HeapAccount heap, TransferQueue.Ticket ticket) {
         this.maxBytes = maxBytes;
         this.usedBytes = heap.usedBytes();
         this.ticket = ticket;

@@ -18,9 +18,9 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.ControlResult.Done;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
 import io.sluice.tenantmanager.control.command.ImportStep;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.command.OffboardingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.identity.ClientTrust;
 import io.sluice.tenantmanager.control.limits.CompressionChoice;
 import io.sluice.tenantmanager.control.limits.LimitPatch;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each command is followed by a snapshot, from which the next one starts. */
-class KeepingRulesTest {
+class SoftDeleteRulesTest {
     private ControlState state = new ControlState();
     private long index;
     private List<ShardTask> told = List.of();
@@ -91,15 +91,15 @@ class KeepingRulesTest {
     }
 
     private long delete(String queue) throws IOException {
-        return ((Done) apply(new KeepingCommand.RetireItem("acme", "a", queue, 60_000, null))).index();
+        return ((Done) apply(new SoftDeleteCommand.RetireItem("acme", "a", queue, 60_000, null))).index();
     }
 
     private ControlResult undelete(long id, String group, String queue) throws IOException {
-        return apply(new KeepingCommand.UndeleteItem("acme", id, group, queue));
+        return apply(new SoftDeleteCommand.UndeleteItem("acme", id, group, queue));
     }
 
     private void erase(long id) throws IOException {
-        apply(new KeepingCommand.EraseItems("acme", tenant().id(), List.of(id), "test"));
+        apply(new SoftDeleteCommand.EraseItems("acme", tenant().id(), List.of(id), "test"));
     }
 
     private TenantRecord tenant() {
@@ -257,7 +257,7 @@ class KeepingRulesTest {
 
     private static ControlCommand retiring(String queue) {
         var settings = new DurablePage.Durable("s", "a.#", "n = 1", 5, true);
-        return new KeepingCommand.RetireSubscription(
+        return new SoftDeleteCommand.RetireSubscription(
                 "acme", "a", queue, settings, 60_000, new KeptContents(1, 2, 3), List.of(7L, 8L));
     }
 
@@ -281,14 +281,14 @@ class KeepingRulesTest {
         assertThat(undelete(id, "a", "other")).isInstanceOf(Refused.class);
 
         long queue = delete("t");
-        assertThat(apply(new KeepingCommand.UndeleteSubscription("acme", id, "a", "t", "s"))
+        assertThat(apply(new SoftDeleteCommand.UndeleteSubscription("acme", id, "a", "t", "s"))
                         .toString())
                 .contains("was deleted too");
         undelete(queue, "a", "u");
         assertThat(state.offboarding().items().all())
                 .extracting(DeletedItem::queue)
                 .containsExactly("u");
-        apply(new KeepingCommand.UndeleteSubscription("acme", id, "a", "u", "s2"));
+        apply(new SoftDeleteCommand.UndeleteSubscription("acme", id, "a", "u", "s2"));
         assertThat(steps()).containsExactly(Step.UNDELETE, Step.UNDELETE);
 
         deleteSubscription("u");

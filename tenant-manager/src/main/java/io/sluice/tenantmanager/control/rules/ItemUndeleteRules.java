@@ -6,7 +6,7 @@ import io.sluice.protocol.QueueOption;
 import io.sluice.protocol.QueueOptions;
 import io.sluice.tenantmanager.control.command.ControlResult.Change;
 import io.sluice.tenantmanager.control.command.ControlResult.Refused;
-import io.sluice.tenantmanager.control.command.KeepingCommand;
+import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
 import io.sluice.tenantmanager.control.placement.ShardRole;
 import io.sluice.tenantmanager.control.queues.PoisonRules;
 import io.sluice.tenantmanager.control.queues.QueueRules;
@@ -25,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Decides the undelete of a soft-deleted queue or group. The item keeps its former ids, so its new definition applies
  * to the data that its shard has retained.
  */
-final class ItemReturn {
-    private ItemReturn() {}
+final class ItemUndeleteRules {
+    private ItemUndeleteRules() {}
 
     static @Nullable Refused undelete(
-            ChangeSet pending, TenantRecord tenant, DeletedItem item, KeepingCommand.UndeleteItem to) {
+            ChangeSet pending, TenantRecord tenant, DeletedItem item, SoftDeleteCommand.UndeleteItem to) {
         SortedMap<String, GroupRecord> groups = new TreeMap<>(tenant.groups());
         Refused refused = item.isGroup()
                 ? addGroup(pending, tenant, item, to.group(), groups)
@@ -48,9 +48,9 @@ final class ItemReturn {
         pending.changes.add(
                 Change.create((item.isGroup() ? "group " + to.group() : "queue " + to.group() + "/" + to.queue())
                         + " from deletion " + item.id()));
-        KeepingRules.end(pending, item);
+        SoftDeleteRules.end(pending, item);
         if (!item.isGroup()) {
-            SubscriptionKeeping.renamed(pending, item.queueIn(item.home()).id(), to.queue());
+            SubscriptionDeleteRules.renamed(pending, item.queueIn(item.home()).id(), to.queue());
         }
         if (item.isGroup() && item.parts().stream().anyMatch(part -> isMisplaced(pending, tenant, part))) {
             PlacementRules.gather(pending, after);
@@ -67,14 +67,19 @@ final class ItemReturn {
     private static @Nullable Refused addGroup(
             ChangeSet pending, TenantRecord tenant, DeletedItem item, String name, Map<String, GroupRecord> groups) {
         if (groups.containsKey(name)) {
-            return KeepingRules.taken("group", name, "");
+            return SoftDeleteRules.taken("group", name, "");
         }
         for (int partition = 0; partition < item.parts().size(); partition++) {
             GroupRecord part = item.parts().get(partition);
             SortedMap<String, QueueRecord> queues = new TreeMap<>(part.queues());
             queues.replaceAll((same, queue) -> undeleted(pending, queue, same));
             GroupRecord group = new GroupRecord(
-                    part.id(), Partitions.group(name, partition), part.form(), part.shard(), /* ready= */ false, queues);
+                    part.id(),
+                    Partitions.group(name, partition),
+                    part.form(),
+                    part.shard(),
+                    /* ready= */ false,
+                    queues);
             groups.put(group.name(), group);
             pending.defineGroup(tenant, group);
             pending.defineQueues(tenant, group, List.copyOf(queues.values()));
@@ -86,7 +91,7 @@ final class ItemReturn {
             ChangeSet pending,
             TenantRecord tenant,
             DeletedItem item,
-            KeepingCommand.UndeleteItem to,
+            SoftDeleteCommand.UndeleteItem to,
             Map<String, GroupRecord> groups) {
         for (int partition = 0; partition < item.parts().size(); partition++) {
             GroupRecord part = item.parts().get(partition);
@@ -105,8 +110,8 @@ final class ItemReturn {
             if (successor != null) {
                 boolean mayMerge = pending.state().has(FormatFeature.QUEUE_MERGES)
                         && queue.name().equals(item.queue())
-                        && KeepingRules.refuseMerge(queue.name(), queue.options(), successor.options()) == null;
-                return KeepingRules.taken(
+                        && SoftDeleteRules.refuseMerge(queue.name(), queue.options(), successor.options()) == null;
+                return SoftDeleteRules.taken(
                         "queue", queue.name(), mayMerge ? ", or merge the two with --merge or ?merge=true" : "");
             }
             if (!PoisonRules.deadLetterQueue(queue).isEmpty()
@@ -133,7 +138,8 @@ final class ItemReturn {
                 name,
                 options,
                 queue.labels(),
-                pending.index(), /* ready= */ false,
+                pending.index(),
+                /* ready= */ false,
                 name.equals(queue.name()) ? queue.importedId() : null,
                 name.equals(queue.name()) ? queue.mergesInto() : pending.ordinaryMark(name));
     }
