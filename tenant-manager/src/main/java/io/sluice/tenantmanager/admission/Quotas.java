@@ -20,7 +20,7 @@ final class Quotas {
     /** A report of the shards includes the messages that were sent at least this long ago. */
     private static final long REPORT_AGE_NS = 3_000_000_000L;
 
-    /** It is short, because adapters put the whole refusal into an event of at most 300 characters. */
+    /** The remedy is short, because adapters put the whole refusal into an event of at most 300 characters. */
     private static final String STORAGE_REMEDY = "consume, purge or raise the limit; for a stream, lower its retention"
             + " or, if it shows heldBy, consume that subscription";
 

@@ -61,8 +61,8 @@ public interface Directory {
     }
 
     /**
-     * Returns the signing key with this access key id, or null. The caller can then refuse an unknown id before it reads the
-     * body.
+     * Returns the signing key with this access key id, or null. The caller can then refuse an unknown id before it
+     * reads the body.
      */
     @Nullable
     KnownKey signingKey(String accessKeyId);

@@ -17,7 +17,7 @@ public record QueueView(long queueId, QueueOptions options, Map<String, String> 
         this(queueId, options, labels, queueId, 0);
     }
 
-    /** In a home group, the number of partitions that are ready for use. */
+    /** Returns the number of partitions. In a home group, it counts only those that are ready for use. */
     public int partitions() {
         return Partitions.count(options);
     }

@@ -141,7 +141,7 @@ public final class RoutingAccess {
                         .anyMatch(limit -> after.get(limit) > 0);
     }
 
-    /** Why the key may not send more of an existing queue's messages to the group's own dead-letter queue, or null. */
+    /** Checks whether the key may send more of an existing queue's messages to the default dead-letter queue. */
     public static @Nullable String deniedPoison(
             Principal key, String group, String queue, QueueOptions before, QueueOptions after) {
         boolean sendsMore = differ(List.of(QueueOption.POISON, QueueOption.ACK_TIMEOUT_MS), before, after)
@@ -173,7 +173,7 @@ public final class RoutingAccess {
                 key, group, from, target(exchange, routingKey), !ExchangeSpec.isDefault(exchange));
     }
 
-    /** Why the key may not publish the {@code count} validated messages at that position, or null. */
+    /** Checks whether the key may publish the {@code count} validated messages at that position to the exchange. */
     public static @Nullable String denied(
             Principal key, String group, Routing routing, ByteBuffer messages, int position, int count) {
         if (key.permissions().mayPublish(group, "*")) {

@@ -37,7 +37,7 @@ public record TopicRules(List<List<String>> filters) {
         return rule.split(":", 3)[2];
     }
 
-    /** What is wrong with a permission that {@link #isRule}, or null. */
+    /** Returns why a permission with a topic filter is invalid, or null. */
     public static @Nullable String problem(String rule) {
         for (String level : KeySyntax.MQTT.words(filter(rule))) {
             if (level.contains("{") && !level.equals(CLIENT_ID) && !level.equals(KEY)) {

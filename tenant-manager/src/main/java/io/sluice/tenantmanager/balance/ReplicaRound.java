@@ -100,7 +100,7 @@ final class ReplicaRound {
                 .thenComparingInt(step -> leads(step.from(), step.shard()) ? 2 * gap(ledCounts, step) - 3 : 0);
     }
 
-    /** How many fewer pairs of the shard's holders share a zone afterwards. */
+    /** Returns how many fewer pairs of the shard's holders share a zone afterwards. */
     private int zoneGain(Step step) {
         List<String> others = new ArrayList<>(holders.get(step.shard()));
         others.remove(step.from());

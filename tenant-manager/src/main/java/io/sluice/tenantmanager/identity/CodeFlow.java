@@ -75,8 +75,8 @@ public final class CodeFlow {
         return calls.inLane("sign-in", () -> {
             JsonObject issued = requestTokens(provider, grant);
             if (!(issued.getValue("id_token") instanceof String token)) {
-                throw new LoginRefused(
-                        "the provider's response has no ID token (id_token): have it allow this client the scope openid");
+                throw new LoginRefused("the provider's response has no ID token (id_token):"
+                        + " have it allow this client the scope openid");
             }
             SignedClaims signed = verify(token, provider);
             if (!signed.values("nonce").contains(challenge(verifier))) {

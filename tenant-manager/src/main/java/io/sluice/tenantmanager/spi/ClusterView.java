@@ -50,7 +50,7 @@ public interface ClusterView {
         return AdminTokenStatus.UNKNOWN;
     }
 
-    /** How many data shards fit the heap of a node. */
+    /** Returns how many data shards fit into the heap of a node. */
     default int maxShards(String node) {
         return LogSettings.MAX_SHARDS;
     }
@@ -68,7 +68,7 @@ public interface ClusterView {
         return false;
     }
 
-    /** How far a node's wall clock is ahead of the cluster's time; null while the node does not report. */
+    /** Returns how far a node's wall clock is ahead of the cluster's time; null while it does not report. */
     default @Nullable Long clockOffsetMs(String node) {
         return null;
     }

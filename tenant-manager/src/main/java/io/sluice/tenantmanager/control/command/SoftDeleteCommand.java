@@ -27,7 +27,7 @@ public sealed interface SoftDeleteCommand extends ControlCommand {
             String queue,
             long keepMs,
             @Nullable KeptContents contents) implements SoftDeleteCommand {
-        /** The same deletion without a grace period. */
+        /** Returns the same deletion without a grace period. */
         public ControlCommand forGood() {
             return queue.isEmpty()
                     ? new ControlCommand.DeleteGroup(tenant, group)
@@ -96,7 +96,7 @@ public sealed interface SoftDeleteCommand extends ControlCommand {
             KeptContents contents,
             List<Long> belowIds)
             implements SoftDeleteCommand {
-        /** The same deletion without a grace period. */
+        /** Returns the same deletion without a grace period. */
         public ControlCommand.DropSubscription forGood() {
             return new ControlCommand.DropSubscription(tenant, group, queue, subscription.name(), true);
         }

@@ -137,7 +137,7 @@ public final class KeptKeyRules {
         }
     }
 
-    /** Replaces the encrypted form of the secret with that id, if a kept key has it. */
+    /** Replaces the encrypted form of the secret with that id, if a soft-deleted API key has it. */
     static void seal(ChangeSet pending, long tenantId, String name, long secretId, String sealed) {
         for (KeptKey kept : keys(pending).named(tenantId, name)) {
             pending.offboarding.add(

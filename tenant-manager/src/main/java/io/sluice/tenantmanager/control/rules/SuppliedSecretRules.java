@@ -27,7 +27,7 @@ final class SuppliedSecretRules {
                 && Objects.equals(key.expiry(), spec.expiry());
     }
 
-    /** Why these keys cannot have their supplied secrets, or null. */
+    /** Returns why these API keys cannot have their supplied secrets, or null. */
     static @Nullable Refused check(TenantRecord tenant, List<KeySpec> specs, String field) {
         Map<String, String> namesByHash = new HashMap<>();
         for (KeySpec spec : specs.stream().filter(KeySpec::isSupplied).toList()) {

@@ -34,7 +34,7 @@ public final class UsageIndex {
 
     private volatile ConcurrentSkipListMap<Long, long[]> hours = new ConcurrentSkipListMap<>();
 
-    /** The oldest hour that is kept at that time. */
+    /** Returns the oldest hour whose records are retained at that time. */
     public static long firstKeptHour(long nowMs) {
         LocalDate today = LocalDate.ofInstant(Instant.ofEpochMilli(nowMs), ZoneOffset.UTC);
         return TimeUnit.DAYS.toHours(

@@ -43,7 +43,7 @@ public record DeletedItem(
         return parts.get(0);
     }
 
-    /** As {@code group orders} or {@code queue orders/created}. */
+    /** Describes the item, for example as {@code group orders} or {@code queue orders/created}. */
     public String describe() {
         if (subscription != null) {
             return "subscription '" + subscription.name() + "' of queue " + home().name() + "/" + queue;

@@ -15,7 +15,7 @@ public record Ownership(String owner, String contact) {
         return new Ownership(newOwner == null ? owner : newOwner, newContact == null ? contact : newContact);
     }
 
-    /** Why the text cannot be an owner or a contact, or null. */
+    /** Returns why the text cannot be an owner or a contact, or null. */
     public static @Nullable String problem(String text) {
         if (text.codePointCount(0, text.length()) > MAX_CHARACTERS) {
             return "has more than " + MAX_CHARACTERS + " characters: shorten it";
