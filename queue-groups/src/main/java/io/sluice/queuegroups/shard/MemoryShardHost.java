@@ -54,7 +54,7 @@ final class MemoryShardHost {
                 .meters()
                 .gauge(
                         "sluice_shard_memory_bytes",
-                        "Heap that holds the messages of groups in memory",
+                        "Heap for the messages of in-memory queue groups",
                         heldBytes::get,
                         "shard",
                         Integer.toString(home.shard()));

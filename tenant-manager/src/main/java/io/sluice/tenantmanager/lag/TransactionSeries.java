@@ -23,8 +23,8 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
     static final List<Meters.Column> OF_TENANT = List.of(
             new Meters.Column("sluice_transactions_open", "Unfinished transactions of Kafka's clients"),
             new Meters.Column("sluice_transactions_oldest_age_seconds", "Age of the oldest unfinished transaction"));
-    static final List<Meters.Column> OF_NAMED = List.of(
-            new Meters.Column("sluice_transaction_age_seconds", "Age of a transaction that holds readers back"));
+    static final List<Meters.Column> OF_NAMED =
+            List.of(new Meters.Column("sluice_transaction_age_seconds", "Age of a transaction that blocks readers"));
 
     private static final int MAX_NAMED = 3;
 

@@ -44,8 +44,7 @@ public final class GatewayMeters {
         this.events = meters.events();
         failedLogins = meters.counter("gateway.logins.failed", "Connections that presented no valid API key");
         displacedConnections = meters.counter(
-                "gateway.connections.displaced",
-                "Sockets without a session that were closed to make room for new ones");
+                "gateway.connections.displaced", "Sockets without a session that were closed to admit new sockets");
         refusedConnections = meters.counter(
                 "gateway.connections.refused",
                 "Deprecated: displaced sockets, and logins over the node's connection limit");

@@ -29,7 +29,11 @@ public final class ShardMeters {
         failedCommands = meters.counter(
                 "sluice_shard_failed_commands_total", "Commands that could not be logged", "shard", number);
         append = meters.timer("sluice_shard_append_seconds", "Time from append to applied", "shard", number);
-        busy = meters.timer("sluice_shard_busy_seconds", "Time without room for an entry in flight", "shard", number);
+        busy = meters.timer(
+                "sluice_shard_busy_seconds",
+                "Time in which the shard could pass no further entry to the log",
+                "shard",
+                number);
     }
 
     /** What every replica shows, leader or not. */
@@ -55,7 +59,7 @@ public final class ShardMeters {
                         number)::add);
         meters.gauge(
                 "sluice_shard_moves_groups",
-                "1 while a queue group arrives, or is held to leave",
+                "1 while a queue group moves into or out of the shard",
                 () -> machine.fixedFrom() == Long.MAX_VALUE ? 0 : 1,
                 "shard",
                 number);

@@ -42,7 +42,7 @@ public final class QueueTraffic {
             new Meters.Column("sluice_queue_in_total", "Messages that came to the queue"),
             new Meters.Column("sluice_queue_out_total", "Messages that left the queue, for whatever reason"),
             new Meters.Column("sluice_queue_waiting", "Messages that wait in the queue"),
-            new Meters.Column("sluice_queue_unacked", "Messages that its consumers have"),
+            new Meters.Column("sluice_queue_unacked", "Unacked messages of the queue"),
             new Meters.Column("sluice_queue_consumers", "Consumers of the queue"),
             new Meters.Column("sluice_queue_oldest_age_seconds", "Age of the oldest message that waits or is unacked"),
             new Meters.Column("sluice_queue_consumed_total", "Messages that clients have finished"),

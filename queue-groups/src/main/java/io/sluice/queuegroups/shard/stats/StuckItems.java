@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 public final class StuckItems {
     private static final List<Meters.Column> LEFT_OUT = List.of(new Meters.Column(
             "sluice_stuck_left_out",
-            "Queues and subscriptions that an alarm may have to name, and that have no series"));
+            "Queues and subscriptions that an alert may have to name, and that have no series"));
 
     /** Also serves until the first scrape tells how many series there are. */
     private static final int MIN_OF_A_SHARD = 50;

@@ -27,8 +27,11 @@ final class SubscriptionLags {
                     "sluice_subscription_missed_total", "Messages that were dropped before the subscription got them"),
             new Meters.Column("sluice_subscription_lag_bytes", "Bytes that a subscription has still to deliver"),
             new Meters.Column(
-                    "sluice_subscription_oldest_age_seconds", "Age of the oldest message that it is not done with"),
-            new Meters.Column("sluice_subscription_consumed_total", "Messages that it is done with and did not miss"),
+                    "sluice_subscription_oldest_age_seconds",
+                    "Age of the oldest message that the subscription has not finished"),
+            new Meters.Column(
+                    "sluice_subscription_consumed_total",
+                    "Messages that the subscription has finished and did not miss"),
             new Meters.Column(
                     "sluice_subscription_stuck",
                     "1 while messages wait without a consumer, or for over a minute, or a consumer hangs"),
@@ -39,8 +42,11 @@ final class SubscriptionLags {
                     "sluice_subscription_hung_seconds", "Longest time that a hung consumer has made no progress"),
             new Meters.Column("sluice_subscription_paused", "1 while messages wait for a paused subscription"),
             new Meters.Column(
-                    "sluice_subscription_held_messages", "Messages that it keeps beyond a stream's retention"),
-            new Meters.Column("sluice_subscription_held_bytes", "Bytes that it keeps beyond a stream's retention"));
+                    "sluice_subscription_held_messages",
+                    "Messages that the subscription retains beyond a stream's retention"),
+            new Meters.Column(
+                    "sluice_subscription_held_bytes",
+                    "Bytes that the subscription retains beyond a stream's retention"));
 
     private final Map<Integer, Map<Long, Topic>> byShard = new ConcurrentHashMap<>();
     private final IntFunction<List<StuckItem>> stuck;

@@ -58,7 +58,8 @@ public final class TenantShardStats {
         expired = meters.counter("sluice_expired_total", "Deprecated: sluice_dropped_total with the reason expired");
         deadLettered = meters.counter("sluice_dead_lettered_total", "Messages moved to a dead-letter queue");
         deadLettersRefused = meters.counter(
-                "sluice_dead_letters_refused_total", "Times a message stayed since its dead-letter queue took no more");
+                "sluice_dead_letters_refused_total",
+                "Times a message stayed because its dead-letter queue rejected it");
         for (DropReason reason : DropReason.values()) {
             String description = "Messages that left their queue without an ack or another queue";
             dropped.put(reason, meters.counter("sluice_dropped_total", description, "reason", reason.label()));
@@ -175,7 +176,7 @@ public final class TenantShardStats {
     }
 
     private void show() {
-        meters.gauge("sluice_storage_bytes", "Message bytes held in all queues", () -> totals.storageBytes());
+        meters.gauge("sluice_storage_bytes", "Message bytes stored in all queues", () -> totals.storageBytes());
         meters.gauge("sluice_unacked", "Messages checked out", () -> totals.unacked());
         meters.gauge("sluice_ready", "Messages that could be delivered now", () -> totals.ready());
         meters.gauge(
@@ -188,14 +189,17 @@ public final class TenantShardStats {
                 () -> totals.levels().expiryHolds());
         meters.gauge("sluice_delayed", "Messages that wait for their time", () -> totals.delayed());
         meters.gauge("sluice_failing", "Messages that failed maxDeliveries times and stay", () -> totals.failing());
-        meters.gauge("sluice_blocked_keys", "Keys whose messages wait for a failing one", () -> totals.blockedKeys());
+        meters.gauge(
+                "sluice_blocked_keys",
+                "Message keys whose later messages wait for a failing message",
+                () -> totals.blockedKeys());
         meters.gauge(
                 "sluice_producer_bytes",
-                "Memory for what is remembered of producers, over all shards led here",
+                "Memory for tracked producers, over all shards that this node leads",
                 () -> totals.producerBytes());
         meters.gauge(
                 "sluice_loose_runs",
-                "Runs of messages that are checked out or wait for redelivery or for their key",
+                "Runs of messages that are checked out or wait for redelivery or for their message key",
                 () -> totals.unsettledRuns());
         meters.gauge(
                 "sluice_backlog_memory_bytes",
