@@ -49,13 +49,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listeners for clients on this node: TCP, WebSocket, HTTP and whatever protocols plug in.
+ * The gateway of one node. It deploys a {@link GatewayVerticle} for each event loop, and so opens the listeners for
+ * TCP, WebSocket, HTTP and the adapters' protocols.
  *
- * <p><em>Invariants:</em> every event loop has a share of each listener; a connection stays on its loop. Safe for any
- * thread.
+ * <p><em>Invariants:</em> every event loop has a share of each listener, and a connection stays on its event loop. Safe
+ * for any thread.
  */
 public final class Gateway {
-    /** A stop waits so much longer for messages that have arrived, and that their clients will not send again. */
+    /**
+     * How much longer a shutdown waits to store messages that have arrived, and that their clients will not send again.
+     */
     public static final long STORE_MS = 20_000;
 
     private static final int POLL_MS = 20;
@@ -102,14 +105,14 @@ public final class Gateway {
     }
 
     /**
-     * What the gateway needs.
+     * The gateway's dependencies.
      *
-     * @param vertx built with {@link ClientTransport}
-     * @param node id of the node
-     * @param loopCount event loops to serve clients on, at least 1
-     * @param routes everything on the HTTP port that is not a client's WebSocket
-     * @param protocols beside those of Sluice itself
-     * @param endpoints told to clients
+     * @param vertx must be built with {@link ClientTransport}
+     * @param node the id of the node
+     * @param loopCount the number of event loops that serve clients, at least 1
+     * @param routes serves the requests on the HTTP port that no protocol accepts
+     * @param protocols the protocols in addition to Sluice's own
+     * @param endpoints the nodes' addresses, which are sent to clients
      */
     public record Parts(
             Vertx vertx,
@@ -136,7 +139,11 @@ public final class Gateway {
         return start(parts, TracingSettings.OFF, null);
     }
 
-    /** The same with tracing. @param spans null without a collector */
+    /**
+     * Starts the gateway with tracing.
+     *
+     * @param spans null without a collector
+     */
     public static Future<Gateway> start(Parts parts, TracingSettings tracing, @Nullable SpanSink spans) {
         long heapBytes = Runtime.getRuntime().maxMemory();
         Gateway gateway = new Gateway(
@@ -172,7 +179,7 @@ public final class Gateway {
         }
     }
 
-    /** New connections get this certificate; those that are open stay. Only where TLS is on. */
+    /** Uses this certificate for new connections on the listeners with TLS. Open connections stay. */
     public Future<?> useCertificate(KeyCertOptions certificate) {
         return onAllVerticles(verticle -> verticle.useCertificate(certificate));
     }
@@ -181,12 +188,12 @@ public final class Gateway {
         return Future.all(verticles.stream().map(task).toList());
     }
 
-    /** Memory for what tenants send over HTTP, out of that of all clients. */
+    /** Returns the memory for the bodies of tenants' HTTP requests, which is part of the clients' memory. */
     public BodyMemory bodyMemory() {
         return node.memory()::takeReceived;
     }
 
-    /** Memory for the messages that tenants look at over HTTP, out of the same. */
+    /** Returns the memory for the messages that tenants peek at over HTTP, which is part of the clients' memory. */
     public BodyMemory pageMemory() {
         return node.memory()::takeGrowth;
     }
@@ -231,12 +238,13 @@ public final class Gateway {
     }
 
     /**
-     * This node cannot serve: refuses new clients as {@code UNAVAILABLE}, and sends the present ones to other nodes.
+     * Refuses new clients with {@code UNAVAILABLE}, and redirects the connected ones to other nodes, because this node
+     * cannot serve them.
      *
-     * @param reason shown to clients
+     * @param reason the text for the clients
      * @param others {@code host:port} of the TCP listeners to try
-     * @param othersServe if true, all connections end within 1 s. If false, this may be an election: they get 5 s more,
-     *     and clients that can resume stay until another node takes them.
+     * @param othersServe if true, all connections end within 1 s. If false, this may be an election: connections get 5
+     *     s more, and clients that can resume stay until another node accepts them
      */
     public void turnAway(String reason, List<String> others, boolean othersServe) {
         Dismissal away = new Dismissal(ErrorCode.UNAVAILABLE, reason, others);
@@ -249,10 +257,10 @@ public final class Gateway {
     }
 
     /**
-     * Takes no new clients and asks the present ones to leave. Waits for that, then closes the rest. HTTP requests
-     * under way are answered.
+     * Accepts no new clients, and asks the connected ones to disconnect. Waits for that, and then closes the rest. HTTP
+     * requests in progress get their responses.
      *
-     * @param waitMs most time for clients to go by themselves. {@link #STORE_MS} may follow
+     * @param waitMs how long clients get to disconnect by themselves. A wait of {@link #STORE_MS} may follow
      */
     public Future<Void> drain(long waitMs) {
         Dismissal reason = new Dismissal(ErrorCode.UNAVAILABLE, "the node is shutting down", parts.endpoints.all());
@@ -272,7 +280,7 @@ public final class Gateway {
         });
     }
 
-    /** Ends everything at once; call {@link #drain} before where clients matter. */
+    /** Stops the gateway at once. Call {@link #drain} first to let clients disconnect in an orderly way. */
     public Future<Void> close() {
         try {
             listening.close();

@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an address that one client controls, as a number: an IPv4 address, or the first 64 bits of an IPv6
- * address, of which every host has all that begin so.
+ * Maps an address to a number for the network that one client controls. That is an IPv4 address, or the first 64 bits
+ * of an IPv6 address, because one host can use all addresses with that prefix.
  */
 public final class ClientNetwork {
     private static final int IPV4_BYTES = 4;
@@ -16,7 +16,7 @@ public final class ClientNetwork {
 
     private ClientNetwork() {}
 
-    /** @param host an address as text; what is none counts as one network */
+    /** Returns the network of an address in text form. All texts that are not addresses count as one network. */
     public static long of(String host) {
         return of(NetUtil.createByteArrayFromIpAddressString(host));
     }

@@ -3,12 +3,13 @@ package io.sluice.gateway.api;
 import it.unimi.dsi.fastutil.longs.Long2LongLinkedOpenHashMap;
 
 /**
- * How long the answer to a wrong key waits: the longer, the more of them came from the same network lately. Nothing
- * else waits for it, least of all a right key.
+ * Computes the delay of the response to a wrong API key. It grows with the number of recent failures from the same
+ * network. A login with a valid key is never delayed.
  *
- * <p>A network owes 250 ms for each failure and pays by time. Up to two seconds are free, so that a mistyped key is
- * answered at once. Of networks beyond {@link #MAX_NETWORKS} the one whose last failure is the oldest is forgotten, so
- * an attacker with many addresses costs no more memory, and no more than a missing delay. Safe for any thread.
+ * <p>Each failure adds 250 ms to its network's debt, which shrinks as time passes. The first two seconds of debt cause
+ * no delay, so a mistyped key gets its response at once. Beyond {@link #MAX_NETWORKS}, the network with the oldest last
+ * failure is evicted. So an attacker with many addresses needs no more memory, and only avoids the delay. Safe for any
+ * thread.
  */
 public final class FailedLogins {
     static final int MAX_NETWORKS = 10_000;
@@ -17,10 +18,10 @@ public final class FailedLogins {
     private static final long FREE_NS = 2_000_000_000;
     private static final long MAX_NS = FREE_NS + MAX_MS * 1_000_000L;
 
-    /** By network, when its debt is paid. */
+    /** For each network, the time at which its debt reaches zero. */
     private final Long2LongLinkedOpenHashMap paidAtNs = new Long2LongLinkedOpenHashMap();
 
-    /** Counts a failure; answers how long to hold back the answer to it. */
+    /** Counts a failure, and returns how long to delay the response to it. */
     public synchronized long countAndGetDelayMs(String host, long nowNs) {
         long network = ClientNetwork.of(host);
         long owedNs = paidAtNs.containsKey(network) ? Math.max(0, paidAtNs.get(network) - nowNs) : 0;

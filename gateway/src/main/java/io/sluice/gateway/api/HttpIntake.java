@@ -24,18 +24,21 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds what Vert.x holds of one HTTP client. Every HTTP listener needs it.
+ * Limits how much Vert.x buffers for one HTTP client. Every HTTP listener needs it.
  *
- * <p>Vert.x queues what arrives for a request that is paused or waits behind another. It counts objects, not bytes, and
+ * <p>Vert.x queues the input of a request that is paused or waits behind another. It counts objects, not bytes, and
  * does not release them when the connection closes. So this handler copies bodies to the heap in parts of about 1 kB,
- * and closes a client that pipelines many requests. <em>Confined to:</em> the channel's event loop.
+ * and disconnects a client that pipelines many requests. <em>Confined to:</em> the channel's event loop.
  */
 public final class HttpIntake extends ChannelDuplexHandler {
     /** Longest head of an HTTP request. It has room for the largest JWT as a password. */
     public static final int MAX_HEAD_BYTES = 36 * 1024;
-    /** Of the requests behind the one that is served. Decoded, a line takes about 200 bytes however short it is. */
+    /**
+     * The limit for the header lines of the requests that wait behind the current one. A decoded line uses about 200
+     * bytes, however short it is.
+     */
     private static final int MAX_WAITING_LINES = 128;
-    /** What a request takes beside its headers. */
+    /** How many lines a request counts as, in addition to its headers. */
     private static final int REQUEST_LINES = 4;
     /** A longer header counts as several lines. */
     private static final int LINE_BYTES = 1024;
@@ -55,7 +58,11 @@ public final class HttpIntake extends ChannelDuplexHandler {
         install(connection, bytes -> {});
     }
 
-    /** @param headBytes told the size of each head while it arrives */
+    /**
+     * Installs the handler.
+     *
+     * @param headBytes receives the size of each request's head while it arrives
+     */
     public static void install(HttpConnection connection, IntConsumer headBytes) {
         install(VertxSockets.handlerContext(connection), headBytes);
     }

@@ -2,11 +2,16 @@ package io.sluice.gateway.api;
 
 import java.util.List;
 
-/** Where nodes take clients of the binary protocol, as {@code host:port}. Safe for any thread; never waits. */
+/**
+ * The addresses, as {@code host:port}, at which nodes accept clients of the binary protocol. Safe for any thread; never
+ * blocks.
+ */
 public interface NodeEndpoints {
     List<String> all();
 
-    /** Of the node that leads a shard. Empty if that is this node, or none that takes clients. */
+    /**
+     * Returns the address of the shard's leader. It is empty if that is this node, or a node that accepts no clients.
+     */
     default String ofLeader(int shard) {
         return "";
     }

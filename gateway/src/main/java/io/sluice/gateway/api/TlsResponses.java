@@ -9,8 +9,8 @@ import io.sluice.vertxaccess.VertxSockets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a client that makes TLS itself answer over and over, by renegotiations or key updates. They cost CPU, and
- * their answers wait in a buffer that is charged to no one.
+ * Disconnects a client that makes the TLS layer respond over and over, through renegotiations or key updates. These
+ * cost CPU, and their responses wait in a buffer that is not charged.
  *
  * <p><em>Confined to:</em> the channel's event loop.
  */

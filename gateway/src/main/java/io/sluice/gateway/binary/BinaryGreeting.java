@@ -14,11 +14,11 @@ import io.sluice.protocol.frame.FrameType;
 import io.sluice.tenantmanager.api.Credential;
 import org.jspecify.annotations.Nullable;
 
-/** The binary protocol at a socket that has no connection yet. Stateless. */
+/** Inspects the first bytes of a binary client whose socket has no connection yet. Stateless. */
 public final class BinaryGreeting {
     private BinaryGreeting() {}
 
-    /** The key that a client shows, if its first bytes are a whole CONNECT. */
+    /** Returns the client's API key if its first bytes are a whole CONNECT, and otherwise null. */
     public static Credential.@Nullable Key keyIn(ByteBuf bytes) {
         Frame[] first = new Frame[1];
         FrameDecoder decoder = new FrameDecoder(FrameType.Sender.CLIENT, Wire.MAX_BYTES_BEFORE_LOGIN);
@@ -29,14 +29,16 @@ public final class BinaryGreeting {
         return first[0] instanceof Connect connect ? new Credential.Key(connect.tenant(), connect.key()) : null;
     }
 
-    /** Whether the bytes cannot begin a frame that is allowed before the login. There must be one at least. */
+    /**
+     * Returns whether the bytes cannot begin a frame that is allowed before the login. The buffer must not be empty.
+     */
     public static boolean isWrongLength(ByteBuf bytes) {
         return bytes.getByte(0) != 0
                 || bytes.readableBytes() >= Integer.BYTES
                         && (bytes.getInt(0) == 0 || bytes.getInt(0) > Wire.MAX_BYTES_BEFORE_LOGIN);
     }
 
-    /** Tells a client that its CONNECT has not come in time. */
+    /** Returns the error frame for a client whose CONNECT has not arrived in time. */
     public static ByteBuf tooLate(long limitMs) {
         ByteBuf out = Unpooled.buffer();
         FrameEncoder.encode(new Failure(0, ErrorCode.BAD_FRAME, "no CONNECT within " + limitMs + " ms"), out);

@@ -15,7 +15,7 @@ import io.sluice.protocol.frame.FrameType;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 
-/** Frames to one binary client: what a turn makes is encoded into one buffer and written once. */
+/** Sends frames to one binary client. The frames of a turn are encoded into one buffer, and written at once. */
 final class BinaryLink implements FrameLink {
     private final Wire wire;
     private final FrameOutput output;
@@ -45,7 +45,7 @@ final class BinaryLink implements FrameLink {
         whenConnected = task;
     }
 
-    /** Call it before the first frame is sent. */
+    /** Makes the link encode its frames in a dialect. Call it before the first frame is sent. */
     void speak(Dialect dialect) {
         encoder = dialect::write;
     }

@@ -29,7 +29,10 @@ import io.sluice.protocol.frame.Throttled;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A client of the binary protocol: turns what the core tells it into frames. <em>Confined to:</em> its event loop. */
+/**
+ * The {@link ClientLink} of the binary protocol, which converts the gateway's events into frames. <em>Confined to:</em>
+ * the connection's event loop.
+ */
 public interface FrameLink extends ClientLink {
     /** Messages in the frame are copied before this returns. */
     void send(Frame frame);

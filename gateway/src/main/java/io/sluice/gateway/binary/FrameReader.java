@@ -20,13 +20,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of one client to frames.
+ * Decodes the bytes of one binary client into frames, and serves them.
  *
- * <p>A turn of the event loop serves them for a bounded time. What was read beyond that waits in the
+ * <p>A turn of the event loop serves frames for a limited time. The remaining input waits for the
  * {@link InputScheduler}, and nothing more is read meanwhile.
  *
- * <p><em>Invariants:</em> frames are served in the order in which they came, and all of them before the connection is
- * told that it is closed. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> frames are served in the order of their arrival, and all of them before the connection is
+ * reported as closed. <em>Confined to:</em> one event loop.
  */
 final class FrameReader implements WireReceiver {
     private final ClientConnection connection;
@@ -83,7 +83,10 @@ final class FrameReader implements WireReceiver {
         }
     }
 
-    /** The middle of a large frame is only copied into it. If it waited, it would take its memory twice. */
+    /**
+     * Returns whether the bytes may be served now. The middle of a large frame always may, because it is only copied
+     * into the frame. Postponing it would charge its memory twice.
+     */
     private boolean admits(ByteBuf bytes) {
         if (decoder.pendingBytes() + bytes.readableBytes() < decoder.frameBytes()) {
             share.admitAnyway();
@@ -102,7 +105,7 @@ final class FrameReader implements WireReceiver {
                 answer(HttpByMistake.RESPONSE);
             }
             bytes.skipBytes(bytes.readableBytes());
-            // What follows makes no sense, and may be the rest of a large frame.
+            // The following bytes cannot be decoded, and may be the rest of a large frame.
             wire.read(false);
             connection.broken(
                     bad.message() + " (byte " + bad.offset() + " of the connection)" + hint(decoder.brokenType()));
@@ -119,7 +122,7 @@ final class FrameReader implements WireReceiver {
         return differs && !translated ? "; a client of format 0 needs the port that format0.port opens" : "";
     }
 
-    /** Before the frame that says the same to clients with this protocol. */
+    /** Writes a plain text for a client of another protocol, ahead of the error frame. */
     private void answer(String text) {
         ByteBuf bytes = wire.buffer(text.length()).writeBytes(text.getBytes(US_ASCII));
         wire.outflow().wroteResponse(text.length(), wire.write(bytes));
@@ -151,7 +154,7 @@ final class FrameReader implements WireReceiver {
         }
     }
 
-    /** There is no memory for what the client sends: it is told so, and nothing more is taken. */
+    /** Refuses the client and drops all further input, because there is no memory for it. */
     private void drop() {
         dropped = true;
         waiting.clear();

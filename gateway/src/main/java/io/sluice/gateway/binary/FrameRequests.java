@@ -269,7 +269,7 @@ public record FrameRequests(ClientConnection connection, FrameLink link) {
         link.send(new Failure(id, refusal.code, refusal.reason, refusal.retryAfterMs));
     }
 
-    /** Tells the client of one producer. */
+    /** Opens one producer, and sends its events to the client as frames. */
     private final class ProducerFrames implements ClientProducer.Listener {
         private int handle;
 

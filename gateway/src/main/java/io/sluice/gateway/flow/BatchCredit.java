@@ -11,11 +11,17 @@ import io.sluice.tenantmanager.api.Verdict;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link BatchThrottle} of one session, and the payment for its batches. <em>Confined to:</em> one event loop. */
+/**
+ * The {@link BatchThrottle} of one session. It also takes the tokens for the session's batches, or borrows them.
+ * <em>Confined to:</em> one event loop.
+ */
 public final class BatchCredit implements BatchThrottle {
     private static final long MIN_LOOK_MS = 10;
 
-    /** So soon a batch notices that the limits were changed, or that the buckets can pay for it. */
+    /**
+     * The longest time until a waiting batch notices that the limits have changed, or that the buckets have enough
+     * tokens.
+     */
     private static final long MAX_LOOK_MS = 200;
 
     private final TenantFlow flow;
@@ -23,10 +29,10 @@ public final class BatchCredit implements BatchThrottle {
     private final Timers timers;
     private final PublishDebt debt;
 
-    /** Of the batch that was let through last, if it goes on credit. */
+    /** The claim of the batch that was admitted last, if that batch is stored on credit. */
     private @Nullable Claim borrower;
 
-    /** The limit for which a batch waits, or has waited last. */
+    /** The name of the limit for which a batch waits, or waited last. */
     private @Nullable String awaited;
 
     private boolean waits;
@@ -71,7 +77,7 @@ public final class BatchCredit implements BatchThrottle {
         return flow.publishThrottle.paused();
     }
 
-    /** Other event loops repay too, so nobody can tell it when the debt has fallen. */
+    /** Schedules a retry. It has to poll, because other event loops repay the debt too and send no notification. */
     private void lookAgain(String limit, long waitMs, Runnable retry) {
         if (!waits) {
             waits = true;
@@ -84,9 +90,10 @@ public final class BatchCredit implements BatchThrottle {
         awaited = limit;
     }
 
-    /** Pays for the batch that {@link #throttlesBatch} has just let through. */
+    /** Takes or borrows the tokens for the batch that {@link #throttlesBatch} has just admitted. */
     public void pay(int count, long bytes) {
-        // It may have grown when it was decompressed, and another event loop may have emptied the buckets meanwhile.
+        // The batch may have grown when it was decompressed, and another event loop may have emptied the buckets
+        // meanwhile.
         boolean outgrown = !debt.isPayable(count, bytes) && msOf(debt.owed(debt.mark())) < Urgency.NONE.maxDebtMs;
         if (borrower != null || outgrown || flow.gate.reservePublish(count, bytes) instanceof Verdict.Paced) {
             debt.borrow(count, bytes);
@@ -109,7 +116,7 @@ public final class BatchCredit implements BatchThrottle {
         return SessionRules.step(rules.publishGates(queue));
     }
 
-    /** The limit whose debt holds a batch back now, or did so within the last second; else null. */
+    /** Returns the limit whose debt delays a batch now or did so within the last second, or null. */
     public @Nullable String heldBy() {
         return waits || timers.nowNs() - waitEndedNs <= Throttle.QUIET_NS ? awaited : null;
     }

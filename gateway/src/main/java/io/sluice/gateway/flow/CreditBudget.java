@@ -5,19 +5,25 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The bytes of credit that the producers of one tenant share: its part of the event loop's credit, which
- * {@link HeavyTenants} divide by weight. With hundreds of floods, messages wait in sockets rather than in the shard's
- * fair queue. A tenant's rate then follows its credit, so equal rates need equal credit.
+ * The publish credit, in bytes, that the producers of one tenant share on one event loop. It is the tenant's share of
+ * the event loop's credit, which the {@link HeavyTenants} divide by weight. When hundreds of tenants saturate a node,
+ * their messages wait in sockets rather than in the shard's fair queue. A tenant's rate then follows its credit, so
+ * equal rates need equal credit.
  *
- * <p><em>Invariants:</em> {@code 0 <= used}; {@code used} exceeds that part only by what was forced, or when the
- * part has shrunk.
- * <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> {@code 0 <= used}. {@code used} exceeds the share only by forced bytes, or when the share has
+ * shrunk. <em>Confined to:</em> one event loop.
  */
 public final class CreditBudget {
-    /** About what a shard lets one tenant have waiting before it refuses publishes. A tenant gets half at most. */
+    /**
+     * The credit of an event loop. That is about what a shard lets one tenant have waiting before it refuses publishes.
+     * A tenant gets at most half.
+     */
     public static final int LOOP_BYTES = 16 << 20;
 
-    /** By weight: two of the shard's large grants. With less, frames are small and a message costs much more CPU. */
+    /**
+     * The assured credit for each unit of weight: two of the shard's large grants. With less, frames are small and a
+     * message costs much more CPU.
+     */
     static final int ASSURED_BYTES = 256 << 10;
 
     private static final int MAX_ASSURED_BYTES = 2 << 20;
@@ -37,7 +43,7 @@ public final class CreditBudget {
         this.heldBack = heldBack;
     }
 
-    /** A producer has most of its credit under way. */
+    /** Records that a producer has most of its credit in flight. */
     void usedUp() {
         heldBack.run();
     }
@@ -46,17 +52,20 @@ public final class CreditBudget {
         return Math.min(loopBytes / 2, loopBytes * weight.getAsInt() / Math.max(1, heavyWeights.getAsLong()));
     }
 
-    /** Less than 0 if the tenant has more than its part. */
+    /** Returns the unused part of the tenant's share. It is negative if the tenant has more than its share. */
     long freeBytes() {
         return shareBytes() - usedBytes;
     }
 
-    /** What is left of the credit that the tenant keeps however long outcomes take; less than 0 if it has more. */
+    /**
+     * Returns the unused part of the assured credit, which the tenant keeps however long outcomes take. It is negative
+     * if the tenant has more.
+     */
     long assuredFreeBytes() {
         return Math.min(MAX_ASSURED_BYTES, (long) ASSURED_BYTES * weight.getAsInt()) - usedBytes;
     }
 
-    /** Takes what is left of {@code bytes} and answers how many that are. */
+    /** Takes up to {@code bytes} from the tenant's share, and returns how many it took. */
     public long take(long bytes) {
         long taken = Math.max(0, Math.min(bytes, freeBytes()));
         usedBytes += taken;
@@ -65,8 +74,8 @@ public final class CreditBudget {
     }
 
     /**
-     * The same for a window beyond its first size. Idle producers keep their windows, so it leaves a reserve for the
-     * first windows of new ones.
+     * Like {@link #take}, for a window that grows beyond its initial size. Idle producers keep their windows, so this
+     * leaves a reserve for the initial windows of new producers.
      */
     long takeToGrow(long bytes) {
         long allowed = Math.max(0, loopBytes / 2 - loopBytes / RESERVED_SHARE - usedBytes);
@@ -74,7 +83,7 @@ public final class CreditBudget {
         return take(Math.min(bytes, allowed));
     }
 
-    /** Takes bytes whether they are left or not: a small floor that keeps every producer going. */
+    /** Takes bytes even if the share is used up. It provides the small minimum that keeps every producer going. */
     void force(long bytes) {
         usedBytes += bytes;
     }
@@ -83,7 +92,7 @@ public final class CreditBudget {
         usedBytes -= bytes;
     }
 
-    /** Whether somebody was denied bytes since this was asked last. */
+    /** Returns whether any producer was denied bytes since the last call. */
     boolean scarce() {
         boolean scarce = wanted;
         wanted = false;

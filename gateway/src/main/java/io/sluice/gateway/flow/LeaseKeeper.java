@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps the leases of the pulled messages that a publish acks, while that publish waits in this node (docs/adr/0248).
+ * Renews the leases of the pulled messages that a publish acks, while that publish waits in this node (docs/adr/0248).
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class LeaseKeeper {
-    /** Most waits are over sooner, and cost nothing. */
+    /** The delay before the first renewal. Most waits end sooner, and so cause none. */
     private static final int FIRST_MS = 50;
 
     private static final int RENEW_MS = 3_000;
@@ -32,7 +32,11 @@ public final class LeaseKeeper {
         this.timers = timers;
     }
 
-    /** @param receipts of one publish; {@link #remove} needs the same object */
+    /**
+     * Starts renewing the leases of one publish.
+     *
+     * @param receipts {@link #remove} must get the same list object
+     */
     public void add(List<byte[]> receipts) {
         fresh.add(receipts);
         if (!beginsSoon) {
@@ -65,7 +69,10 @@ public final class LeaseKeeper {
         }
     }
 
-    /** A refusal needs no handling: the next renewal comes in time, and a lease that ended fails its publish. */
+    /**
+     * Renews the leases. A refusal needs no handling: the next renewal comes in time, and an expired lease fails its
+     * publish.
+     */
     private void keep(Set<List<byte[]>> publishes) {
         List<byte[]> receipts = publishes.stream().flatMap(List::stream).toList();
         if (!receipts.isEmpty()) {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Delays what a tenant's clients on this loop do over its rate of operations and cannot be refused: acks, changes of
- * prefetch, credit after refused publishes.
+ * Delays the operations that exceed a tenant's rate of operations and cannot be refused: acks, changes of prefetch, and
+ * credit after refused publishes.
  *
- * <p>What waits is merged: each task runs once after the pause, however often it was asked for. <em>Confined to:</em>
- * one event loop.
+ * <p>Waiting tasks are merged: each runs once after the pause, however often it was added. <em>Confined to:</em> one
+ * event loop.
  */
 public final class OperationThrottle {
     private static final int RANGES_PER_OPERATION = 64;
@@ -40,7 +40,7 @@ public final class OperationThrottle {
         this.resumesSinceNs = untilNs;
     }
 
-    /** Counts operations that happened already. */
+    /** Counts operations that have already happened, and begins a pause if they exceed the rate. */
     public void charge(int count) {
         if (count > 0 && gate.chargeOperations(count) instanceof Verdict.Paced throttled) {
             untilNs = timers.nowNs() + throttled.waitNs();
@@ -48,7 +48,7 @@ public final class OperationThrottle {
         }
     }
 
-    /** Counts ranges of acks: those that leave gaps cost the shard more than those that don't. */
+    /** Counts ranges of acks as operations, because acks with gaps cost the shard more than consecutive ones. */
     public void settled(int ranges) {
         scatteredRanges += ranges;
         charge(scatteredRanges / RANGES_PER_OPERATION);
@@ -56,9 +56,10 @@ public final class OperationThrottle {
     }
 
     /**
-     * Counts the operations of resuming a consumer, also beyond the rate: a refusal could outlast the consumer's grace.
+     * Counts the operations of resuming a consumer, even beyond the rate, because a refusal could outlast the
+     * consumer's grace period.
      *
-     * @return false, and counts nothing, if too many were resumed in this second
+     * @return false, without counting, if too many consumers were resumed in this second
      */
     public boolean chargeResume(int count) {
         if (timers.nowNs() - resumesSinceNs >= 1_000_000_000L) {
@@ -73,12 +74,18 @@ public final class OperationThrottle {
         return true;
     }
 
-    /** A resumed consumer attaches to further partitions. They count afterwards, so that a large one is not refused. */
+    /**
+     * Counts the further partitions to which a resumed consumer attaches. They count afterwards, so that a consumer of
+     * many partitions is not refused.
+     */
     public void countResumedPartitions(int count) {
         resumeCount += count;
     }
 
-    /** As {@link #holds}, for a task that must not wait for long: it runs in a moment, together with its like. */
+    /**
+     * Like {@link #holds}, for a task that must not wait for long. It runs after {@link #GATHER_MS} at the latest,
+     * together with other such tasks.
+     */
     public boolean gathers(Runnable task) {
         if (waitMs() == 0 && gathered.isEmpty()) {
             return false;
@@ -94,7 +101,7 @@ public final class OperationThrottle {
         return true;
     }
 
-    /** Time left, 0 without a pause. */
+    /** Returns the remaining time of the pause, or 0. */
     public long waitMs() {
         return Math.max(0, (untilNs - timers.nowNs() + 999_999) / 1_000_000);
     }
@@ -103,7 +110,7 @@ public final class OperationThrottle {
         return everPaused && timers.nowNs() - untilNs < ms * 1_000_000;
     }
 
-    /** Whether there is a pause; then the task is run after it. */
+    /** Returns whether operations are paused. If so, the task runs after the pause. */
     public boolean holds(Runnable task) {
         if (releasing || waitMs() == 0) {
             return false;
@@ -118,7 +125,8 @@ public final class OperationThrottle {
     private void release() {
         List<Runnable> due = List.copyOf(waiting);
         waiting.clear();
-        // Also where the pause has grown meanwhile: else a client that goes on would never have its acks applied.
+        // The tasks run even if the pause has been extended. Otherwise a client that keeps sending would never have its
+        // acks applied.
         releasing = true;
         due.forEach(EndOfTurnTasks::runOne);
         releasing = false;

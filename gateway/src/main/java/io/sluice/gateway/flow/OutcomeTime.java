@@ -3,18 +3,17 @@ package io.sluice.gateway.flow;
 import java.util.function.LongSupplier;
 
 /**
- * How long a producer's messages wait for their outcome, sampled one publish at a time, against the least it took of
- * late.
+ * Measures how long a producer's messages wait for their outcome, and compares that with the recent minimum. It samples
+ * one publish at a time.
  *
- * <p>More credit than the log keeps up with makes nothing faster: it waits in line, holds memory, and delays others and
- * what the same producer sends next. The idea is that of delay-based congestion control (Jacobson and Nichols,
- * "Controlling Queue Delay", 2012), with the least of a sliding time as BBR has it (Cardwell et al., 2016).
- * <em>Confined to:</em> one event loop.
+ * <p>More credit than the log can keep up with makes nothing faster. The extra messages only queue up, use memory, and
+ * delay other producers and later messages. This is delay-based congestion control (Jacobson and Nichols, "Controlling
+ * Queue Delay", 2012), with a minimum over a sliding window as in BBR (Cardwell et al., 2016). <em>Confined to:</em>
+ * one event loop.
  */
 final class OutcomeTime {
     /**
-     * The least is taken over the last one to two of these, so that a single fast sample, or a faster past, is
-     * forgotten.
+     * The minimum covers the last one to two of these periods, so that a single fast sample, or a faster past, expires.
      */
     private static final long EPOCH_NS = 5_000_000_000L;
 
@@ -33,7 +32,11 @@ final class OutcomeTime {
         this.epochStartNs = nowNs.getAsLong();
     }
 
-    /** @param sentCost total sent, this publish included */
+    /**
+     * Records a publish, and begins a sample unless one is running.
+     *
+     * @param sentCost the total cost that was sent, including this publish
+     */
     void sent(long sentCost) {
         if (markCost < 0) {
             markCost = sentCost;
@@ -41,7 +44,7 @@ final class OutcomeTime {
         }
     }
 
-    /** Answers whether this completed a sample. */
+    /** Records the total cost that has an outcome. Returns whether that completed a sample. */
     boolean resolved(long resolvedCost) {
         if (markCost < 0 || resolvedCost < markCost) {
             return false;
@@ -58,13 +61,13 @@ final class OutcomeTime {
         return true;
     }
 
-    /** 0 before the first sample. */
+    /** Returns the recent minimum, or 0 before the first sample. */
     private long minNs() {
         long min = Math.min(minNs, minBeforeNs);
         return min == NONE_NS ? 0 : min;
     }
 
-    /** Whether the last sample waited in line for longer than that. */
+    /** Returns whether the last sample exceeded the recent minimum by more than this time. */
     boolean exceedsLeastBy(long ns) {
         return lastNs > minNs() + ns;
     }

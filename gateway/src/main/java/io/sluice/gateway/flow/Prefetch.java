@@ -2,16 +2,16 @@ package io.sluice.gateway.flow;
 
 import io.sluice.config.SluiceConfig.GatewaySettings;
 
-/** How much a consumer may have checked out at once: messages, and bytes (one message may always be out). */
+/** The maximum number and size of a consumer's unacked messages. A single message may always exceed the size. */
 public record Prefetch(int count, int bytes) {
     private static final int MIN_BYTES = 64 * 1024;
     private static final int MODEST_COUNT = 10_000;
 
     /**
-     * What a client asked for, within the bounds of the node.
+     * Returns the prefetch that a client has requested, within the node's limits.
      *
-     * @param bytes 0 for as many as allowed
-     * @param othersBytes what the connection's other consumers have: together they get at most twice
+     * @param bytes 0 for the maximum
+     * @param othersBytes the prefetch of the connection's other consumers. Together they get at most twice
      *     {@code maxPrefetchBytes}, and beyond that 64 kB each
      */
     public static Prefetch bounded(int count, int bytes, long othersBytes, GatewaySettings settings) {
@@ -27,7 +27,8 @@ public record Prefetch(int count, int bytes) {
     }
 
     /**
-     * A client that asks for more than its whole quota means as many as it may have, and must leave room for others.
+     * Reduces a count that exceeds the tenant's whole quota. Such a count means "as many as possible", and must leave
+     * some of the quota to other consumers.
      */
     public Prefetch within(long quotaCount) {
         return count <= quotaCount ? this : new Prefetch(Math.min(count, MODEST_COUNT), bytes);

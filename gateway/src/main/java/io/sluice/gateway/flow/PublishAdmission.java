@@ -8,11 +8,12 @@ import io.sluice.tenantmanager.api.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One producer's part of its tenant's publish rates.
+ * Takes one producer's tokens from its tenant's publish rate limits.
  *
- * <p>Tokens are taken when credit is given, not when messages arrive, so that all producers of a tenant together are
- * promised no more than its rate, on whatever loop or node they are. What a client does not use within {@link #RESERVATION_MS}
- * goes back; its credit stays, and what it sends then takes tokens as it arrives.
+ * <p>Tokens are reserved when credit is granted, not when messages arrive. So all producers of a tenant together get no
+ * more credit than its rate, on whatever event loop or node they are. Tokens that a client does not use within
+ * {@link #RESERVATION_MS} are returned. The client keeps its credit, and the messages that it sends later take tokens
+ * when they arrive.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -30,7 +31,10 @@ public final class PublishAdmission {
     private int reservations;
     private boolean published;
 
-    /** @param reject whether its publishes over a rate are refused: then it is promised nothing, and never waits */
+    /**
+     * @param reject whether publishes over a rate limit are refused. The producer then reserves no tokens, and never
+     *     waits
+     */
     public PublishAdmission(TenantFlow flow, Timers timers, boolean reject) {
         this.gate = flow.gate;
         this.throttle = flow.publishThrottle;
@@ -53,17 +57,17 @@ public final class PublishAdmission {
     }
 
     /**
-     * Takes tokens for the next messages.
+     * Reserves tokens for the next messages.
      *
-     * @param maxCredit that the producer can use; it takes no tokens for more
-     * @param leftCredit that it has not used yet
-     * @return the credit that they are worth; 0 if the tenant must wait, for as long as its pace says
+     * @param maxCredit the most credit that the producer can use; no tokens are reserved beyond it
+     * @param leftCredit the credit that the producer has not used yet
+     * @return the credit that the reserved tokens are worth; 0 if the tenant must wait for its throttle
      */
     public long reserve(long maxCredit, long leftCredit) {
         boolean starved = published && leftCredit < Batch.cost(bytesEach, 1);
         int share = starved ? gate.starvedPublishShare(bytesEach, throttle.waiting()) : share();
         if (share == Integer.MAX_VALUE) {
-            // The limits were changed while it waited.
+            // The limits were changed while the producer waited.
             return Long.MAX_VALUE;
         }
         // Two more: the division rounds down, and the last message is worth a credit of 1.
@@ -79,7 +83,8 @@ public final class PublishAdmission {
                 returnUnused();
             }
         }
-        // With credit left and nothing under way, one message of any size may be sent: so 1 is enough for the last one.
+        // With credit left and nothing in flight, one message of any size may be sent. So a credit of 1 is enough for
+        // the last message.
         return reservedMessages == 0 ? 0 : (reservedMessages - 1) * Batch.cost(bytesEach, 1) + 1;
     }
 
@@ -92,7 +97,11 @@ public final class PublishAdmission {
         });
     }
 
-    /** Why the publish is refused, or null. @param deletes whether it only frees storage */
+    /**
+     * Checks the quotas and takes the tokens for a publish. Returns its refusal, or null.
+     *
+     * @param deletes whether the publish only frees storage
+     */
     @Nullable
     public Refusal take(Batch publish, int largestBytes, boolean rejectThis, boolean deletes) {
         int count = publish.count();
@@ -112,7 +121,7 @@ public final class PublishAdmission {
         return null;
     }
 
-    /** Why a quota refuses a batch, or null. Its tokens are a matter of {@link BatchCredit}. */
+    /** Checks the quotas for a batch, and returns its refusal or null. {@link BatchCredit} takes its tokens. */
     public @Nullable Refusal checkBatch(int count, long bytes, int largestBytes, boolean deletes) {
         long storedBytes = deletes && gate.hasRoomForTombstones(bytes) ? 0 : bytes;
         return gate.checkPublish(count, storedBytes, largestBytes) instanceof Verdict.Refused refused
@@ -122,7 +131,8 @@ public final class PublishAdmission {
 
     private Verdict takeTokens(int count, long bytes, boolean rejectThis, boolean atomic) {
         if (count == 1 && bytes > reservedBytes) {
-            // One message may leave more than a second of the rate owed. What was taken ahead for it is no debt yet.
+            // One message may cause a debt of more than a second of the rate. Return the reserved tokens first, so that
+            // they do not count as debt.
             close();
         }
         int moreMessages = Math.max(0, count - reservedMessages);
@@ -140,12 +150,15 @@ public final class PublishAdmission {
         return verdict;
     }
 
-    /** Quick to believe in small messages, of which the same credit lets more through. */
+    /**
+     * Updates the estimated message size. It falls faster than it rises, because the same credit admits more small
+     * messages.
+     */
     private void learn(long bytes) {
         bytesEach = bytes < bytesEach ? (bytes + bytesEach) / 2 : bytesEach + (bytes - bytesEach + 7) / 8;
     }
 
-    /** Returns the tokens that it holds. */
+    /** Returns the reserved tokens to the tenant's buckets. */
     public void close() {
         if (reservedMessages > 0 || reservedBytes > 0) {
             gate.returnPublish(reservedMessages, reservedBytes);

@@ -5,16 +5,21 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * A producer's publish credit: what its messages may have cost in all since it was opened
- * ({@link io.sluice.gateway.spi.Batch#cost}).
+ * A producer's publish credit, as the total {@link io.sluice.gateway.spi.Batch#cost} that its messages may reach since
+ * it was opened.
  *
- * <p>Terms: <em>sent</em> – cost of what arrived; <em>resolved</em> – cost of what has an outcome; <em>limit</em> – the
- * total that the client was told it may send; <em>window</em> – how far the limit may lead the resolved cost. A window
- * starts at {@link #START}, doubles while it is used up, and halves while outcomes take longer than the least of late
- * by more than a target ({@link OutcomeTime}), or while memory is short. The target and the least window are smaller
- * while a light tenant of the shard would notice what waits in line. That tenant's own windows
- * do not shrink for it: its messages wait for those of others, and with less credit they would only wait at the client.
- * While there is no such tenant, slow outcomes do not shrink a tenant's windows below its assured credit
+ * <ul>
+ *   <li><em>Sent</em> is the cost of the messages that have arrived.
+ *   <li><em>Resolved</em> is the cost of the messages that have an outcome.
+ *   <li>The <em>limit</em> is the total that the client has been granted.
+ *   <li>The <em>window</em> is how far the limit may be ahead of the resolved cost.
+ * </ul>
+ *
+ * <p>A window starts at {@link #START}, and doubles while the producer uses it up. It halves while memory is short, or
+ * while outcomes take longer than their recent minimum plus a target ({@link OutcomeTime}). The target and the minimum
+ * window are smaller while the shard also serves a light tenant, which would notice the queued messages. The light
+ * tenant's own windows do not shrink: its messages wait for those of others, and with less credit they would only wait
+ * at the client. Without a light tenant, slow outcomes do not shrink a tenant's windows below its assured credit
  * ({@link CreditBudget}).
  *
  * <p><em>Invariants:</em> {@code resolved <= sent}; the limit never falls; a window never falls below {@link #MIN}.
@@ -27,7 +32,7 @@ public final class PublishWindow {
     private static final long TARGET_NS = 30_000_000;
     private static final long TARGET_BESIDE_LIGHT_NS = 5_000_000;
 
-    /** What a client may send beyond its credit before its connection ends. */
+    /** How much a client may send beyond its credit before it is disconnected. */
     public static final int MAX_OVERDRAFT = 4 << 20;
 
     private static final int MAX = 4 << 20;
@@ -44,13 +49,13 @@ public final class PublishWindow {
     private long resolved;
     private long sentAtSample;
     private long limit;
-    /** How far the limit was ahead of what was sent when it was raised last. */
+    /** How far the limit was ahead of the sent cost when it was last raised. */
     private long given;
 
     /**
-     * @param tenant what all windows of the tenant on this loop share
-     * @param memoryShort whether there is no memory for so many bytes more, should the client send them at once
-     * @param nowNs the loop's clock
+     * @param tenant the credit that all windows of the tenant on this event loop share
+     * @param memoryShort tests whether memory would be lacking if the client sent this many more bytes at once
+     * @param nowNs the event loop's clock
      * @param servesLight whether the shard serves a light tenant beside heavy ones
      * @param light whether this tenant is light
      */
@@ -70,8 +75,8 @@ public final class PublishWindow {
     }
 
     /**
-     * Makes it the window of one among so many partitions; call it before the first raise. An idle producer keeps its
-     * window, so full ones would let a single publisher take all the credit of its tenant.
+     * Shrinks the window for a producer that serves one of this many partitions. Call it before the first raise. An
+     * idle producer keeps its window, so full windows would let a single publisher take all the credit of its tenant.
      */
     public void divideBy(int partitions) {
         startBytes = Math.max(MIN, START / partitions);
@@ -79,7 +84,7 @@ public final class PublishWindow {
         narrowTo(Math.min(window, startBytes));
     }
 
-    /** For a producer that is not open yet: it takes nothing from its tenant. */
+    /** Returns a placeholder for a producer that is not open yet. It takes no credit from a tenant. */
     public static PublishWindow none() {
         CreditBudget nobody = new CreditBudget(0, () -> 0, () -> 1, () -> {});
         return new PublishWindow(nobody, bytes -> true, () -> 0, () -> false, () -> false);
@@ -97,23 +102,23 @@ public final class PublishWindow {
         return window;
     }
 
-    /** The window that it may grow to with the next raise. */
+    /** Returns the size to which the window may grow at the next raise. */
     public long nextWindow() {
         return 2 * window;
     }
 
     /**
-     * Whether a client that keeps to its credit can have sent this: while some is left and nothing is unresolved, it
-     * may be exceeded once.
+     * Returns whether a client that respects its credit can have sent this cost. While some credit is left and nothing
+     * is unresolved, the credit may be exceeded once.
      *
-     * @param whole whether it could not be sent in parts
+     * @param whole whether the publish could not be sent in parts
      */
     public boolean admits(long cost, boolean whole) {
         boolean alone = whole && sent == resolved && sent < limit;
         return sent + cost <= limit || alone;
     }
 
-    /** The credit that is left; negative after more was sent. */
+    /** Returns the remaining credit, which is negative after the client has exceeded it. */
     public long room() {
         return limit - sent;
     }
@@ -124,8 +129,7 @@ public final class PublishWindow {
     }
 
     public void resolved(long cost) {
-        // A producer with little under way does not cause the delay. A smaller window would punish it for what others
-        // do.
+        // A producer with little in flight does not cause the delay, so its window must not shrink.
         boolean used = unresolved() > window / 2;
         if (used) {
             tenant.usedUp();
@@ -136,14 +140,14 @@ public final class PublishWindow {
         }
     }
 
-    /** Whether a publish from before the last call still has no outcome. */
+    /** Returns whether a publish from before the last call still has no outcome. */
     public boolean stalledSinceLastSample() {
         boolean stalled = resolved < sentAtSample;
         sentAtSample = sent;
         return stalled;
     }
 
-    /** However long outcomes take. */
+    /** Returns the size below which slow outcomes do not shrink the window. */
     private long min() {
         return servesLight.getAsBoolean() ? MIN_BESIDE_LIGHT : Math.max(START, window + tenant.assuredFreeBytes());
     }
@@ -153,15 +157,15 @@ public final class PublishWindow {
                 && !light.getAsBoolean();
     }
 
-    /** Whether the client will soon have used up what it was given last. */
+    /** Returns whether the client has used more than half of its last grant. */
     public boolean isLow() {
         return limit - sent < Math.max(1, given / 2);
     }
 
     /**
-     * Raises the limit if that is worth a frame; answers whether it did.
+     * Raises the limit if the increase is worth a frame. Returns whether it did.
      *
-     * @param max how far it may lead what was sent, whatever the window
+     * @param max how far the limit may be ahead of the sent cost, whatever the window is
      */
     public boolean raise(long max) {
         long left = limit - sent;
@@ -178,7 +182,7 @@ public final class PublishWindow {
 
     private void adapt(long left, long max) {
         long freeBytes = tenant.freeBytes();
-        // Idle producers of the tenant give nothing back, and this one must not make up for all of that.
+        // Idle producers of the tenant return no credit, and this one must not make up for all of that.
         long floor = Math.min(startBytes, tenant.shareBytes());
         if (freeBytes < 0 && window > floor) {
             narrowTo(Math.max(floor, Math.max(window / 2, window + freeBytes)));
@@ -202,7 +206,7 @@ public final class PublishWindow {
         tenant.give(less);
     }
 
-    /** Gives back what it holds. */
+    /** Returns the window's credit to the tenant. */
     public void close() {
         tenant.give(window);
         window = 0;

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Lets one tenant's reads of streams on one event loop go to their shards. It bounds the bodies on the bus, and the
- * debt that readers can run up together before a rate stops them.
+ * Admits one tenant's reads of streams on one event loop to their shards. It limits the bodies in flight on the event
+ * bus, and the debt that readers can build up together before a rate limit stops them.
  *
- * <p>The lowest ticket goes first. A session keeps its ticket until it is served, also over polls that end empty.
- * <em>Confined to:</em> one event loop.
+ * <p>The reader with the lowest ticket goes first. A session keeps its ticket until it is served, also across polls
+ * that end empty. <em>Confined to:</em> one event loop.
  */
 public final class ReadScheduler {
     /** The weight of a read of the largest size. */
@@ -37,7 +37,9 @@ public final class ReadScheduler {
         return ++lastTicket;
     }
 
-    /** Offers the reader a turn, perhaps now, and further ones until its ticket is forgotten. */
+    /**
+     * Calls the reader whenever it may begin a read, perhaps at once, until {@link #forget} is called with its ticket.
+     */
     public void await(long ticket, Runnable reader) {
         if (waiting.put(ticket, reader) == null) {
             pump();
@@ -48,7 +50,7 @@ public final class ReadScheduler {
         waiting.remove(ticket);
     }
 
-    /** Whether a read could begin now without passing another. */
+    /** Returns whether a read could begin now without overtaking another. */
     public boolean isFree() {
         return waiting.isEmpty() && weight < WINDOW && !throttle.paused();
     }

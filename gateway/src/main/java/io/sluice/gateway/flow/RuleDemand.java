@@ -19,12 +19,15 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The tokens that a publish needs of each rule. */
+/** The tokens that one publish needs from each limit rule that applies to it. */
 public final class RuleDemand {
     private final RuleGates rules;
     private final Map<RuleGate, Long> tokens = new LinkedHashMap<>();
 
-    /** @param group of the producer @param messages of all sections, validated */
+    /**
+     * @param group the producer's queue group
+     * @param messages the validated messages of all sections
+     */
     RuleDemand(RuleGates rules, String key, String group, List<Publish.Section> sections, ByteBuffer messages) {
         this.rules = rules;
         int at = messages.position();
@@ -48,7 +51,9 @@ public final class RuleDemand {
         }
     }
 
-    /** The plain {@code group/queue} of the message at a position; empty where only the shard knows it. */
+    /**
+     * Returns the plain {@code group/queue} of the message at a position, or empty if only the shard can determine it.
+     */
     public static String queueOf(String group, Publish.Section section, ByteBuffer messages, int at) {
         Routing routing = section.routing();
         if (routing == null) {
@@ -88,9 +93,10 @@ public final class RuleDemand {
     }
 
     /**
-     * Asks the cluster's buckets before {@link #refusal}. Returns an answer to wait for, or null.
+     * Queries the cluster's buckets. Call it before {@link #refusal}. Returns a response to wait for, or null.
      *
-     * @param moreCount with {@code moreBytes}, the messages that wait behind this publish
+     * @param moreCount the number of messages that wait behind this publish
+     * @param moreBytes their size
      */
     public @Nullable CompletionStage<Void> inquire(long moreCount, long moreBytes) {
         CompletionStage<Void> awaited = null;
@@ -102,7 +108,7 @@ public final class RuleDemand {
         return awaited;
     }
 
-    /** Why a publish that does not wait is refused, or null. */
+    /** Returns the refusal for a publish that does not wait for tokens, or null if there are enough. */
     public @Nullable Refusal refusal() {
         for (Map.Entry<RuleGate, Long> each : tokens.entrySet()) {
             Verdict.Refused refused = each.getKey().refusal(each.getValue());

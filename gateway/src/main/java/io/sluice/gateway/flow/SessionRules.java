@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rates of groups, queues and keys to one session. Each has a {@link Throttle} of its own, so that it holds
- * back nothing else of the tenant.
+ * Applies the limit rules of queue groups, queues and API keys to one session. Each rule has its own {@link Throttle},
+ * so that it delays no other work of the tenant.
  *
  * <p><em>Confined to:</em> one event loop.
  */
@@ -32,10 +32,13 @@ public final class SessionRules implements PublishRules {
     private final TenantFlow flow;
     private final String key;
     private final Consumer<Throttling> client;
-    /** The last episode of which the client knows. Paces end with each change of the tenant. */
+    /**
+     * For each throttle, the last episode that was reported to the client. Throttles are replaced at each change of the
+     * tenant.
+     */
     private final Map<Throttle, Told> told = new WeakHashMap<>(0);
 
-    /** The pace for which each one has waited last. */
+    /** For each waiter, the throttle for which it last waited. */
     private final Map<Runnable, Throttle> waiters = new WeakHashMap<>(0);
 
     private record Told(int episode, Hold hold) {}
@@ -50,7 +53,7 @@ public final class SessionRules implements PublishRules {
         return !flow.gate.publishRules().isEmpty();
     }
 
-    /** @param publish validated */
+    /** Returns the tokens that a validated publish needs. */
     public RuleDemand demand(String group, Batch publish) {
         return new RuleDemand(flow.gate.publishRules(), key, group, publish.sections(), publish.messages());
     }
@@ -66,12 +69,12 @@ public final class SessionRules implements PublishRules {
         return !flow.gate.rejectsOverRate() && holds(gates(group, publish), retry);
     }
 
-    /** Whether one of the gates asks for a pause; then {@code retry} is called in its turn. */
+    /** Returns whether one of the gates requires a pause. If so, {@code retry} runs when the throttle admits it. */
     public boolean holds(Collection<RuleGate> gates, Runnable retry) {
         return await(pauseOf(gates), retry);
     }
 
-    /** The pace of the first rule that holds back publishes to that queue, or null. */
+    /** Returns the throttle of the first rule that delays publishes to this queue, or null. */
     @Nullable
     Throttle publishPause(QueueAddress queue) {
         return pauseOf(publishGates(queue));
@@ -81,7 +84,10 @@ public final class SessionRules implements PublishRules {
         return gatesOf(flow.gate.publishRules(), queue.group(), queue.queue());
     }
 
-    /** Returns whether there is a pace. If so, {@code retry} is called in its turn, unless the session has ended. */
+    /**
+     * Waits for the throttle, unless it is null, and returns whether it waits. {@code retry} runs when the throttle
+     * admits it, unless the session has ended.
+     */
     boolean await(@Nullable Throttle throttle, Runnable retry) {
         if (throttle != null) {
             waiters.put(retry, throttle);
@@ -95,7 +101,7 @@ public final class SessionRules implements PublishRules {
         return step(gates(group, first));
     }
 
-    /** What may pass the gates at once. */
+    /** Returns the largest batch that may pass all gates at once. */
     public static ClientConnection.BatchLimit step(Collection<RuleGate> gates) {
         long count = Integer.MAX_VALUE;
         long bytes = Integer.MAX_VALUE;
@@ -133,7 +139,9 @@ public final class SessionRules implements PublishRules {
         }
     }
 
-    /** The pace of the first gate that asks for a pause, or null. Tells the client once an episode. */
+    /**
+     * Returns the throttle of the first gate that requires a pause, or null. Notifies the client once in each episode.
+     */
     public @Nullable Throttle pauseOf(Collection<RuleGate> gates) {
         if (gates.isEmpty()) {
             return null;
@@ -167,7 +175,7 @@ public final class SessionRules implements PublishRules {
         }
     }
 
-    /** The paces that have held this session back in their current episode. */
+    /** Returns the throttles that have delayed this session in their current episode. */
     public List<Throttle> paces() {
         return told.entrySet().stream()
                 .filter(each -> each.getKey().episode() == each.getValue().episode)
@@ -175,7 +183,7 @@ public final class SessionRules implements PublishRules {
                 .toList();
     }
 
-    /** The rules for which something of this session waits now. */
+    /** Returns the rules for which any work of this session waits now. */
     public List<Hold> holds() {
         return waiters.entrySet().stream()
                 .filter(each -> each.getValue().isAwaitedBy(each.getKey()))
@@ -185,7 +193,9 @@ public final class SessionRules implements PublishRules {
                 .toList();
     }
 
-    /** A pause can last for days, and must not keep the publishes of an ended session in memory. */
+    /**
+     * Removes all waiters. A pause can last for days, and must not keep the publishes of an ended session in memory.
+     */
     public void end() {
         List.copyOf(waiters.keySet()).forEach(this::forget);
     }

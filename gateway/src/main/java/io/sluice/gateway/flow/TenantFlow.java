@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one tenant's sessions on one event loop share: the pauses that its rate limits ask for, and the publish bytes
- * that all its producers here may have in flight.
+ * The flow control that one tenant's sessions on one event loop share: the throttles of its rate limits, and the credit
+ * of its producers.
  *
- * <p>Nothing in it can hold back another tenant. <em>Confined to:</em> one event loop.
+ * <p>Nothing in it can delay another tenant. <em>Confined to:</em> one event loop.
  */
 public final class TenantFlow {
     private static final int REPAY_MS = 20;
@@ -40,7 +40,7 @@ public final class TenantFlow {
         this.operations = new OperationThrottle(gate, timers);
     }
 
-    /** The limits were changed: checks again whatever they held back. */
+    /** Ends all pauses after a change of the limits, so that waiting work is checked again. */
     public void limitsChanged() {
         publishThrottle.reset();
         deliverThrottle.reset();

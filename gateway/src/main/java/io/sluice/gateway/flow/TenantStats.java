@@ -6,11 +6,16 @@ import io.sluice.protocol.ErrorCode;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** What the gateway alone knows of a tenant; the shards and admission count the rest. Safe for any thread. */
+/**
+ * A tenant's metrics that only the gateway can count. The shards and the admission count the rest. Safe for any thread.
+ */
 public final class TenantStats {
     public final Counter publishedBytes;
     private final TenantMeters meters;
-    /** By the code's ordinal; made when first needed, since most tenants see none of most codes. */
+    /**
+     * The counters by the ordinal of the error code. They are created on demand, because most tenants never get most
+     * codes.
+     */
     private final AtomicReferenceArray<Counter> rejected = new AtomicReferenceArray<>(ErrorCode.values().length);
 
     public TenantStats(TenantMeters meters) {
@@ -18,7 +23,7 @@ public final class TenantStats {
         this.publishedBytes = meters.counter("published.bytes", "Bytes of messages that clients sent");
     }
 
-    /** Rejected messages, by the gateway or by the shard. */
+    /** Returns the counter of the messages that the gateway or a shard has rejected with this code. */
     public Counter rejected(ErrorCode code) {
         Counter made = rejected.get(code.ordinal());
         if (made == null) {

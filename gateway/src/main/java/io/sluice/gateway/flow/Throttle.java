@@ -7,10 +7,10 @@ import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pauses of one tenant at one rate limit on one loop: who wants to go on waits here, and goes on in turn when the
- * debt is paid.
+ * Pauses one tenant's work at one rate limit on one event loop. Tasks wait here, and continue in FIFO order when the
+ * tenant's debt of tokens is paid.
  *
- * <p>An <em>episode</em> is a run of pauses with less than {@link #QUIET_NS} between them. <em>Confined to:</em> one
+ * <p>An <em>episode</em> is a series of pauses with less than {@link #QUIET_NS} between them. <em>Confined to:</em> one
  * event loop.
  */
 public final class Throttle {
@@ -20,7 +20,7 @@ public final class Throttle {
     private final ObjectLinkedOpenHashSet<Runnable> waiting = new ObjectLinkedOpenHashSet<>();
     private long pausedUntilNs;
     private long wentOnNs;
-    /** Between two that went on, of late. */
+    /** The moving average of the time between two waiters that continued. */
     private long intervalNs;
 
     private Verdict.@Nullable Paced reason;
@@ -43,27 +43,29 @@ public final class Throttle {
         return timers.nowNs() - pausedUntilNs <= QUIET_NS;
     }
 
-    /** Time left, 0 if not paused. */
+    /** Returns the remaining time of the pause, or 0. */
     public long waitMs() {
         return Math.max(0, ceilMs(pausedUntilNs - timers.nowNs()));
     }
 
-    /** About when who comes now has its turn: after all that wait, in the steps of late. */
+    /**
+     * Estimates how long a new waiter would wait: for the pause, and then for all earlier waiters at the recent rate.
+     */
     public long turnMs() {
         return waitMs() + ceilMs(waiting.size() * intervalNs);
     }
 
-    /** Number of the current or last episode, from 1; 0 before the first. */
+    /** Returns the number of the current or last episode, counted from 1; 0 before the first. */
     public int episode() {
         return episode;
     }
 
-    /** The limit that asked for the current or last pause; null before the first. */
+    /** Returns the verdict that caused the current or last pause; null before the first. */
     public Verdict.@Nullable Paced reason() {
         return reason;
     }
 
-    /** Pauses everyone for this time from now, unless a longer pause is in force. */
+    /** Pauses all waiters for the verdict's time from now, unless a longer pause is running. */
     public void pause(Verdict.Paced throttled) {
         long nowNs = timers.nowNs();
         long untilNs = nowNs + throttled.waitNs();
@@ -79,27 +81,26 @@ public final class Throttle {
     }
 
     /**
-     * {@code waiter} is called once, when it may go on and all who came before it went on; adding it twice is adding it
-     * once.
+     * Calls {@code waiter} once, after the pause and after all earlier waiters. Adding a waiter again has no effect.
      */
     public void await(Runnable waiter) {
         waiting.add(waiter);
         arm();
     }
 
-    /** As {@link #await}, but calls {@code waiter} now if there is no pause and no other one waits. */
+    /** Like {@link #await}, but calls {@code waiter} at once if there is no pause and no other waiter. */
     public void turn(Runnable waiter) {
         waiting.add(waiter);
         release();
     }
 
-    /** For a waiter that was called and must wait again, before all others. */
+    /** Like {@link #await}, but puts the waiter first. Use it for a waiter that was called and must wait again. */
     public void awaitFirst(Runnable waiter) {
         waiting.addAndMoveToFirst(waiter);
         arm();
     }
 
-    /** How many wait. */
+    /** Returns the number of waiters. */
     public int waiting() {
         return waiting.size();
     }
@@ -112,7 +113,10 @@ public final class Throttle {
         waiting.remove(waiter);
     }
 
-    /** Ends the pause and the episode: the limit was changed, and what the new one asks for is to be told. */
+    /**
+     * Ends the pause and the episode, because the limit was changed. Clients are then notified of a pause under the new
+     * limit.
+     */
     void reset() {
         pausedUntilNs = timers.nowNs() - 2 * QUIET_NS;
         generation++;
@@ -136,7 +140,9 @@ public final class Throttle {
         release();
     }
 
-    /** One by one, since each that goes on may cause the next pause; who waits again waits behind the others. */
+    /**
+     * Calls the waiters one by one, because each may cause the next pause. A waiter that waits again goes to the end.
+     */
     private void release() {
         int max = waiting.size();
         for (int i = 0; i < max && !waiting.isEmpty() && !paused(); i++) {

@@ -8,10 +8,13 @@ import java.util.function.BiConsumer;
 /**
  * The tags that one consumer was sent and has not settled. They count against its tenant's quota of unacked messages.
  *
- * <p><em>Invariants:</em> a tag is given back once, however often it is settled. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> a tag is released once, however often it is settled. <em>Confined to:</em> one event loop.
  */
 public final class UnackedShare {
-    /** Beyond so many messages, a consumer without a limit leaves a part of the quota to those that named one. */
+    /**
+     * Beyond this many messages, a consumer without a prefetch limit leaves a part of the quota to consumers that have
+     * one.
+     */
     private static final int ASSURED_COUNT = 100;
 
     private static final int SPARED_PART = 4;
@@ -33,23 +36,27 @@ public final class UnackedShare {
         return count;
     }
 
-    /** 0 if there is none. */
+    /** Returns the oldest unacked tag, or 0 if there is none. */
     public long oldestTag() {
         return ranges.isEmpty() ? 0 : ranges.firstEntry().getValue();
     }
 
-    /** The most that the shard may have given it. */
+    /** Returns the consumer's highest prefetch so far, which is the most that the shard can have delivered to it. */
     public int peakPrefetch() {
         return peakPrefetch;
     }
 
-    /** @param withoutLimit whether its client takes any number */
+    /**
+     * Records a change of the prefetch.
+     *
+     * @param withoutLimit whether the client accepts any number of messages
+     */
     public void prefetches(int prefetchCount, boolean withoutLimit) {
         peakPrefetch = Math.max(peakPrefetch, prefetchCount);
         unlimited = withoutLimit;
     }
 
-    /** The largest prefetch that the quota could serve now; at least 1. */
+    /** Returns the largest prefetch that the quota could serve now; at least 1. */
     public long affordable() {
         return Math.max(1, count + gate.unackedRoom() - spareCount());
     }
@@ -60,12 +67,13 @@ public final class UnackedShare {
     }
 
     /**
-     * Returns how many of these tags may be sent. A consumer that holds nothing gets one, so that none starves.
+     * Takes quota for these tags, and returns how many of them may be sent. A consumer without unacked messages gets at
+     * least one, so that it does not starve.
      *
-     * @param hasOtherUnacked whether its client has messages of other partitions, so that it cannot starve
+     * @param hasOtherUnacked whether its client has unacked messages of other partitions, so that it cannot starve
      */
     public int take(long firstTag, int wantedCount, boolean hasOtherUnacked) {
-        // What exceeds the prefetch, the shard has taken back without a settlement.
+        // If the tags exceed the prefetch, the shard must have requeued the oldest ones without a settlement.
         while (count > 0 && count + wantedCount > peakPrefetch) {
             long oldest = ranges.firstEntry().getValue();
             settle(oldest, oldest + count + wantedCount - peakPrefetch - 1);
@@ -99,7 +107,7 @@ public final class UnackedShare {
         gate.releaseUnacked(before - count);
     }
 
-    /** Gives all of it back. */
+    /** Releases the quota of all tags. */
     public void release() {
         settle(0, Long.MAX_VALUE);
     }

@@ -4,8 +4,8 @@ import io.sluice.gateway.spi.Timers;
 import it.unimi.dsi.fastutil.objects.ObjectLinkedOpenHashSet;
 
 /**
- * One tenant's consumers that wait for its quota of unacked messages. They try again in turns, since acks on any node
- * make room. <em>Confined to:</em> one event loop.
+ * One tenant's consumers that wait for its quota of unacked messages. They retry periodically and in rotation, because
+ * acks on any node can free quota. <em>Confined to:</em> one event loop.
  */
 public final class UnackedWaiters {
     private static final int EVERY_MS = 20;

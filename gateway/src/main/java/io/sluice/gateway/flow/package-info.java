@@ -1,6 +1,6 @@
 /**
- * How much a tenant may send and take: credit, windows, and the pauses that rate limits ask for. A client over its rate
- * gets no further credit, but its socket is still read, since acks arrive on it (ADR 0038).
+ * Flow control for each tenant's publishes and deliveries: credit, windows, and the pauses of rate limits. A client
+ * over its rate gets no further credit, but its socket is still read, because its acks arrive there (ADR 0038).
  */
 @NullMarked
 package io.sluice.gateway.flow;

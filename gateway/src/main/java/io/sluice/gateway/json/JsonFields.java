@@ -176,13 +176,13 @@ final class JsonFields {
         return new SubscriptionSpec(
                 string("subscription", ""),
                 string("filter", ""),
-                false,
+                /* durable= */ false,
                 string("where", ""),
                 start("start"),
                 number("expireAfterMs", 0, 0, MessageValidator.MAX_DURATION_MS),
                 flag("exclusive", false),
                 flag("seek", false),
-                0,
+                /* presence= */ 0,
                 mode());
     }
 

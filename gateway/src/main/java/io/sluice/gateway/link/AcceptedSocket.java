@@ -17,29 +17,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's socket from accept on, before TLS, HTTP or any of our protocols. It counts against the limits, and is
- * closed if nothing useful arrives soon.
+ * Tracks a client's socket from the moment it is accepted, before TLS, HTTP or any protocol. It counts the socket
+ * against the {@link SocketLimits}, and closes it if no request arrives in time.
  *
  * <p>Safe for any thread.
  */
 public final class AcceptedSocket {
     private static final AttributeKey<AcceptedSocket> KEY = AttributeKey.valueOf(AcceptedSocket.class, "socket");
     /**
-     * For one HTTP request, its answer, and the pause after it. A load balancer keeps an idle connection for 60 s, also
-     * after a long poll, and answers 502 if the node closes it first.
+     * The time limit for one HTTP request, its response, and the pause after it. A load balancer keeps an idle
+     * connection for 60 s, also after a long poll, and responds with 502 if the node closes it first.
      */
     public static final long REQUEST_MS = 150_000;
-    /** What is read for a paused request waits in Vert.x, and is charged to nobody. */
+    /** The size of one read on an HTTP socket. Input for a paused request waits in Vert.x, and is not charged. */
     private static final int HTTP_READ_BYTES = 8 * 1024;
 
     private static final long RETRY_MS = 10;
-    /** For a client that has to make room for others. */
+    /** The time in which a displaced client can still log in. */
     private static final long LAST_CHANCE_MS = 3;
 
     private static final int SOCKET_BYTES = 2_000;
     private static final int TLS_BYTES = 6_000;
     private static final int HTTP_BYTES = 2_000;
-    /** What any socket may hold of a login, or of the head of an HTTP request. */
+    /** How much of a login, or of the head of an HTTP request, any socket may buffer without being charged. */
     private static final int SMALL_LOGIN_BYTES = 8 * 1024;
     /** The decoder keeps a buffer of up to twice the longest header, and the request has the header itself. */
     private static final long HEAD_COPIES = 3;
@@ -55,9 +55,9 @@ public final class AcceptedSocket {
     private volatile int largeBytes;
 
     /**
-     * Tells a socket's handlers that it is about to be closed.
+     * The event that notifies a socket's handlers that it is about to be closed for a timeout.
      *
-     * @param firstMs that its client had for a first request
+     * @param firstMs the time that its client had for its first request
      */
     public record Late(long firstMs) {}
 
@@ -74,10 +74,10 @@ public final class AcceptedSocket {
     }
 
     /**
-     * Takes a channel in that is registered nowhere yet.
+     * Starts tracking a channel that is not yet registered with an event loop.
      *
      * @param timer the acceptor's event loop
-     * @param firstMs time for a whole HTTP request head, or until a protocol of ours looks after the time itself
+     * @param firstMs the time limit for the whole head of an HTTP request, or until a protocol takes over the timeouts
      */
     public static void open(Channel channel, SocketLimits limits, EventExecutor timer, long firstMs) {
         ReadSizes.install(channel);
@@ -86,7 +86,7 @@ public final class AcceptedSocket {
         socket.entry = entry;
         channel.attr(KEY).set(socket);
         channel.closeFuture().addListener(closed -> {
-            // The timer may hold this object for a while, and must not hold the channel's buffers.
+            // The timer may keep this object alive for a while, and must not retain the channel's buffers.
             socket.channel = null;
             entry.leave();
         });
@@ -120,14 +120,14 @@ public final class AcceptedSocket {
                 : String.valueOf(address);
     }
 
-    /** A trusted proxy says which client the socket is for. */
+    /** Sets the client's address, as a trusted proxy has reported it. */
     void cameFrom(InetSocketAddress client) {
         host = host(client);
         Channel open = channel;
         SocketLimits.Entry own = entry;
         if (open != null && own != null) {
             own.cameFrom(network(client));
-            // For who asks Vert.x for the address, as the audit log does.
+            // For code that gets the address from Vert.x, such as the audit log.
             VertxSockets.overrideRemoteAddress(open, client);
         }
     }
@@ -138,9 +138,9 @@ public final class AcceptedSocket {
     }
 
     /**
-     * The client has sent enough for the socket to be set up, which may have to wait for others.
+     * Records that the client's first request is complete, and that the socket waits to be set up.
      *
-     * @param tenantId of the key that it showed; 0 for none
+     * @param tenantId the tenant of the API key that the client presented; 0 for none
      */
     public void awaitsSetup(long tenantId) {
         awaitsSetup = true;
@@ -151,13 +151,13 @@ public final class AcceptedSocket {
         }
     }
 
-    /** The socket is about to be set up. From now on its client is expected to go on. */
+    /** Records that the socket is about to be set up, and restarts the client's time limit. */
     public void setsUp() {
         awaitsSetup = false;
         allow(firstMs);
     }
 
-    /** The client's first request was passed on. */
+    /** Records that the client's first request was passed on. */
     public void isSetUp() {
         SocketLimits.Entry own = entry;
         if (own != null) {
@@ -165,7 +165,7 @@ public final class AcceptedSocket {
         }
     }
 
-    /** So much of a login or of an HTTP head has arrived. Call it on the socket's event loop. */
+    /** Records how much of a login or an HTTP head is buffered. Call it on the socket's event loop. */
     public void holds(int bytes) {
         int before = largeBytes;
         if (bytes <= Math.max(SMALL_LOGIN_BYTES, before)) {
@@ -180,14 +180,14 @@ public final class AcceptedSocket {
         Channel open = channel;
         if (heap != null && open != null) {
             heap.add(HEAD_COPIES * (bytes - before));
-            // It was admitted as a small one. On a new socket, the request is served once.
+            // The socket was admitted as a small one. On a new socket, the request is served once.
             if (before == 0 && !heap.hasRoomFor(0)) {
                 VertxSockets.abort(open);
             }
         }
     }
 
-    /** The head of an HTTP request arrived. */
+    /** Records that the head of an HTTP request has arrived. */
     public void requested() {
         allow(REQUEST_MS);
         Channel open = channel;
@@ -201,18 +201,20 @@ public final class AcceptedSocket {
         }
     }
 
-    /** A connection of a protocol looks after the time from now on. */
+    /** Ends the time limit, because a protocol's connection handles timeouts from now on. */
     public void connected() {
         deadlineNs = Long.MAX_VALUE;
     }
 
-    /** The client logged in; false if the node has no room for another session of its tenant. */
+    /**
+     * Counts the socket as a session of the tenant. Returns false if the tenant may have no more sessions on this node.
+     */
     public boolean login(long tenantId, int weight) {
         SocketLimits.Entry own = entry;
         return own != null && own.login(tenantId, weight);
     }
 
-    /** The heap that it takes without HTTP or a protocol. */
+    /** Returns the heap that the socket uses, without HTTP or a protocol. */
     int heapBytes() {
         Channel open = channel;
         return SOCKET_BYTES + (open == null || open.pipeline().get(SslHandler.class) == null ? 0 : TLS_BYTES);
@@ -236,7 +238,7 @@ public final class AcceptedSocket {
         return heap.hasRoomFor(0);
     }
 
-    /** The session is over; what was written may still be read. */
+    /** Records that the session has ended. The client may still read the remaining output. */
     void logout() {
         SocketLimits.Entry own = entry;
         if (own != null) {
@@ -249,7 +251,7 @@ public final class AcceptedSocket {
         if (open != null && open.isRegistered()) {
             EventExecutor loop = open.eventLoop();
             loop.execute(() -> {
-                // A login that has arrived is read first, however late the loop is, and the socket stays.
+                // A login that has arrived is read first, however late the event loop is. The socket then stays open.
                 var unused = loop.schedule(this::closeIfDisplaced, LAST_CHANCE_MS, TimeUnit.MILLISECONDS);
             });
         } else if (open != null) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link HeapCharge} of one tenant, for one use. <em>Confined to:</em> one event loop. */
 public final class AccountedHeap implements HeapCharge {
-    /** Unacked deliveries come and go with each message, so the account hears of them in steps. */
+    /** Unacked deliveries change with each message, so the heap account is updated in steps of this size. */
     private static final int UNACKED_STEP_BYTES = 4 * 1024;
 
     private final Payer payer;

@@ -9,10 +9,10 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.sluice.gateway.spi.Wire;
 
 /**
- * Lets a WebSocket's client send little before it logs in: the decoder behind it would gather a frame of any size that
- * a session may send.
+ * Limits what a WebSocket's client may send before it logs in. Without this handler, the decoder would buffer a frame
+ * of any size that a session may send.
  *
- * <p>What a read has beyond the bound is passed on only if the client logged in with what came before.
+ * <p>The bytes of a read that exceed the limit are passed on only if the earlier bytes have logged the client in.
  * <em>Confined to:</em> the channel's event loop.
  */
 final class BytesBeforeLogin extends ChannelInboundHandlerAdapter {
@@ -30,7 +30,7 @@ final class BytesBeforeLogin extends ChannelInboundHandlerAdapter {
         return guard;
     }
 
-    /** The client logged in. */
+    /** Lifts the limit, because the client has logged in. */
     void end() {
         ended = true;
     }
@@ -38,7 +38,7 @@ final class BytesBeforeLogin extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (!ended && message instanceof ByteBuf bytes) {
-            // A copy, so that little waiting in the decoder does not hold a large buffer.
+            // Copy, so that a few bytes that wait in the decoder do not retain a large buffer.
             int first = Math.min(leftBytes, bytes.readableBytes());
             leftBytes -= first;
             if (first > 0) {

@@ -11,9 +11,9 @@ import io.sluice.gateway.spi.Wire;
 import io.sluice.vertxaccess.VertxSockets;
 import java.util.function.LongSupplier;
 
-/** What a socket and a WebSocket share: the channel, its place among the sessions, and its memory. */
+/** The common part of a TCP socket and a WebSocket: the channel, its slot among the node's sessions, and its memory. */
 abstract class ChannelWire implements Wire {
-    /** Where Vert.x stands in the channel's pipeline. */
+    /** The context of Vert.x's handler in the channel's pipeline. */
     final ChannelHandlerContext context;
 
     final Channel channel;
@@ -59,7 +59,7 @@ abstract class ChannelWire implements Wire {
         return outflow.deliveredBytes() + Channels.writeProgress(channel);
     }
 
-    /** Not through the socket, which would continue to read for a while. */
+    /** Bypasses Vert.x's socket, which would continue to read for a while. */
     @Override
     public void read(boolean on) {
         stopCount += on ? -1 : 1;
@@ -77,7 +77,7 @@ abstract class ChannelWire implements Wire {
         return stopCount == 0;
     }
 
-    /** Not through the socket, which would wait for the client to read what was written. */
+    /** Bypasses Vert.x's socket, which would wait for the client to read the written output. */
     @Override
     public void abort() {
         VertxSockets.abort(channel);

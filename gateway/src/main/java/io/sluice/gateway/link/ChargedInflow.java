@@ -11,28 +11,31 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges a connection for the frame that it has sent in part, and stops reading its socket while there is no memory
- * for the rest, or while its tenant holds more than its share.
+ * The {@link Inflow} of a connection. It charges the connection for its incomplete frame, and stops reading the socket
+ * while there is no memory for the rest, or while the tenant exceeds its share.
  *
  * <p>The whole frame is charged as soon as its length is known. So a frame that was begun can always be finished, and
- * large ones take turns.
+ * large frames are read one after the other.
  *
- * <p>A client that has not logged in is not charged. It may send only little. Clients without a tenant would share one
- * account, and many of them could use it up, so that no other client could log in.
+ * <p>A client that has not logged in is not charged, and may send only little. Otherwise clients without a tenant would
+ * share one account, and many of them could use it up, so that no other client could log in.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public final class ChargedInflow implements Inflow {
     /**
-     * What may come of a frame without memory, after its first part. Reading has stopped by then, but when a client
-     * closes its socket the system hands over all that was sent.
+     * How much of a frame may arrive without memory, after its first part. Reading has stopped by then, but when a
+     * client closes its socket, the operating system delivers everything that it has sent.
      */
     private static final int MAX_UNCHARGED_BYTES = 64 * 1024;
 
-    /** Reading stops with the first bytes that wait. Much more comes only from a client that has closed. */
+    /**
+     * Reading stops as soon as any bytes are postponed. So much more can only come from a client that has closed its
+     * socket.
+     */
     private static final int MAX_POSTPONED_BYTES = 256 * 1024;
 
-    /** A tenant gets full reads while it has room for so many of them. */
+    /** A tenant gets full reads while it has memory for this many of them. */
     private static final int READS_AHEAD = 16;
 
     private static final int READ_BYTES = 64 * 1024;
@@ -61,7 +64,7 @@ public final class ChargedInflow implements Inflow {
         void read(boolean on);
     }
 
-    /** @param slowMs most time for a frame while others wait for memory */
+    /** @param slowMs the time limit for receiving a frame while other clients wait for memory */
     public ChargedInflow(ConnectionMemory memory, Reading reading, LongSupplier nowNs, int slowMs) {
         this.memory = memory;
         this.reading = reading;
@@ -105,7 +108,8 @@ public final class ChargedInflow implements Inflow {
         }
         awaitsMemory = true;
         stop();
-        // Parts of frames stay until there is room for the rest, publishes only until they have their outcome.
+        // An incomplete frame stays until there is memory for its rest. Publishes stay only until they have their
+        // outcome.
         return frameBytes > 0
                 ? !memory.received().isExceeded()
                 : !memory.received().isExhausted();
@@ -139,7 +143,10 @@ public final class ChargedInflow implements Inflow {
         stop();
     }
 
-    /** Whether the frame has its memory, or, where there is none, the tenant is within its share. */
+    /**
+     * Returns whether the incomplete frame was granted its memory. Without such a frame, returns whether the tenant is
+     * within its share.
+     */
     private boolean tryToCharge(long partBytes) {
         BufferAccount received = memory.received();
         received.release(chargedBytes);

@@ -8,18 +8,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Charges a connection for what its client was sent and its socket has not taken.
+ * The {@link Outflow} of a connection. It charges the connection for output that its socket has not accepted yet.
  *
- * <p>Above {@link #HIGH_BYTES} the client counts as not writable, until half of it is left. Answers (confirms, errors)
- * are sent nevertheless while the tenant is within its share; beyond it a connection that leaves them unread is
- * aborted. <em>Confined to:</em> the connection's event loop.
+ * <p>Above {@link #HIGH_BYTES} the client counts as not writable, until half of that is left. Responses such as
+ * confirms and errors are still sent while the tenant is within its share. Beyond its share, a connection that leaves
+ * them unread is aborted. <em>Confined to:</em> the connection's event loop.
  */
 public final class ChargedOutflow implements Outflow {
     private static final Logger LOG = LoggerFactory.getLogger(ChargedOutflow.class);
     static final int HIGH_BYTES = 256 * 1024;
-    /** Answers that a client may leave unread whatever its tenant holds. */
+    /** The size of the responses that a client may leave unread, however much memory its tenant uses. */
     private static final int LITTLE_BYTES = 32 * 1024;
-    /** What a write that waits costs beside its bytes. For a heartbeat that is nearly all. */
+    /** The memory of a waiting write in addition to its bytes. For a heartbeat, that is nearly all. */
     private static final int WRITE_BYTES = 384;
 
     private final BufferAccount memory;
@@ -118,7 +118,7 @@ public final class ChargedOutflow implements Outflow {
             done.onComplete(result -> taken(bytes - responseBytes, responseCost, bytes + overhead));
         }
         if (leavesTooMuchUnread()) {
-            // What the wire still holds back is not the client's fault.
+            // Output that the wire still buffers is not the client's fault.
             flush.run();
         }
         if (leavesTooMuchUnread()) {

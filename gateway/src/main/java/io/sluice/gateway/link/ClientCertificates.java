@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * authorities belong to tenants, so the chain is verified at login. Safe for any thread.
  */
 public final class ClientCertificates implements X509TrustManager {
-    /** The chain that the client showed, or none. */
+    /** Returns the chain that the client presented, or an empty list. */
     static List<X509Certificate> of(@Nullable SSLSession session) {
         try {
             return session == null
@@ -44,7 +44,7 @@ public final class ClientCertificates implements X509TrustManager {
         throw new CertificateException("a listener trusts no server");
     }
 
-    /** Naming them would show the tenants to strangers. */
+    /** Returns no issuers, because naming them would reveal the tenants to unauthenticated clients. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];

@@ -45,7 +45,7 @@ public final class GatheredOutput implements FrameOutput {
         }
         ByteBuf buffer = gathered;
         if (buffer == null) {
-            // As much as last time: growing a buffer means copying it.
+            // Allocate as much as last time, because growing a buffer copies it.
             buffer = wire.buffer(Math.min(lastBytes, LARGEST_FIRST_BUFFER_BYTES));
             gathered = buffer;
             announcedBytes = 0;
@@ -91,13 +91,13 @@ public final class GatheredOutput implements FrameOutput {
         lastBytes = Math.max(FIRST_BUFFER_BYTES, buffer.readableBytes());
         meters.bytesOut().add(buffer.readableBytes() + insertedBytes);
         if (outflow.isBehind()) {
-            // It may wait for long, and spare room is not charged.
+            // The buffer may wait for long, and its spare capacity is not charged.
             buffer.capacity(buffer.readableBytes());
         }
         outflow.wrote(wire.write(withInserts(buffer)));
     }
 
-    /** Takes the buffer over. */
+    /** Returns the buffer combined with the inserted bytes, and takes ownership of it. */
     private ByteBuf withInserts(ByteBuf buffer) {
         if (inserts.isEmpty()) {
             return buffer;

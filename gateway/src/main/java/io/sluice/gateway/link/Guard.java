@@ -4,7 +4,7 @@ import io.sluice.gateway.spi.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes the connection that a protocol fails to serve, so that a bug costs one client its connection and no more. */
+/** Runs a protocol's code, and aborts the connection if it throws. So a bug affects only one client. */
 public final class Guard {
     private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
 

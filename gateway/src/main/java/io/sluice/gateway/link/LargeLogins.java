@@ -22,7 +22,7 @@ final class LargeLogins<S> {
         this.budgetBytes = budgetBytes;
     }
 
-    /** A socket that grows keeps its place in the order. */
+    /** Sets a socket's bytes. A socket whose login grows keeps its position in the order. */
     void put(S socket, long network, int bytes) {
         release(bySocket.put(socket, new Charge(network, bytes)));
         byNetwork.addTo(network, bytes);
@@ -42,7 +42,10 @@ final class LargeLogins<S> {
         }
     }
 
-    /** Null within the budget. Beyond it, the oldest socket of a network that holds at least the average. */
+    /**
+     * Returns null within the budget. Otherwise returns the socket to close: the oldest of a network that uses at least
+     * the average.
+     */
     @Nullable
     S excess() {
         if (usedBytes <= budgetBytes) {

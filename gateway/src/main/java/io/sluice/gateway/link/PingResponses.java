@@ -11,9 +11,9 @@ import io.sluice.gateway.spi.Outflow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the pings of a WebSocket's client in the stead of Vert.x, which would hold any number of answers for a client
- * that does not read. Here they are charged like all others, and of the pings that come in one read the last is
- * answered (RFC 6455, 5.5.3).
+ * Responds to the pings of a WebSocket's client instead of Vert.x, which would buffer any number of pongs for a client
+ * that does not read. Here pongs are charged like all other responses, and only the last ping of each read gets one
+ * (RFC 6455, 5.5.3).
  *
  * <p><em>Confined to:</em> the channel's event loop.
  */
@@ -32,8 +32,10 @@ final class PingResponses extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * @param out the handler behind the decoder and the encoder, from which answers are written
-     * @param heard told of each ping
+     * Installs the handler.
+     *
+     * @param out the handler behind the decoder and the encoder, from which pongs are written
+     * @param heard runs for each ping
      */
     static void start(ChannelHandlerContext out, Outflow outflow, Runnable heard) {
         String decoder = out.pipeline().context(WebSocketFrameDecoder.class).name();
@@ -57,7 +59,7 @@ final class PingResponses extends ChannelInboundHandlerAdapter {
         if (ping != null) {
             last = null;
             int bytes = HEAD_BYTES + ping.readableBytes();
-            // The answer takes the ping's buffer over.
+            // The pong takes ownership of the ping's buffer.
             outflow.wroteResponse(bytes, Channels.write(out, new PongWebSocketFrame(ping)));
         }
         context.fireChannelReadComplete();

@@ -28,7 +28,7 @@ record ProxyHeader(int bytes, @Nullable InetSocketAddress client) {
     private static final int TCP_OVER_IPV6 = 0x21;
     private static final int PORTS_BYTES = 4;
 
-    /** The bytes are no such header. */
+    /** Thrown if the bytes are not such a header. */
     static final class Invalid extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -37,7 +37,7 @@ record ProxyHeader(int bytes, @Nullable InetSocketAddress client) {
         }
     }
 
-    /** Reads a header from the start of the readable bytes without moving on; null if it is not whole yet. */
+    /** Parses a header at the reader index without moving that. Returns null if the header is incomplete. */
     static @Nullable ProxyHeader read(ByteBuf in) throws Invalid {
         int start = in.readerIndex();
         if (in.readableBytes() >= FIXED_BYTES) {

@@ -8,11 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the PROXY protocol header off a connection from a configured proxy, and gives the connection the client's
- * address; then it is gone.
+ * Reads the PROXY protocol header of a connection from a configured proxy, sets the client's address, and removes
+ * itself.
  *
- * <p>Such a proxy has to send one: if it were optional, a proxy that is set up without it would let its clients claim
- * any address. <em>Confined to:</em> the channel's event loop.
+ * <p>Such a proxy must send the header. If it were optional, a proxy that is configured without it would let its
+ * clients claim any address. <em>Confined to:</em> the channel's event loop.
  */
 public final class ProxyHeaderReader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyHeaderReader.class);

@@ -8,10 +8,10 @@ import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
- * How much is read from a client's socket in one turn of its event loop: one buffer, of a size that follows the
- * traffic, within a bound that can change.
+ * Determines how much is read from a client's socket in one turn of its event loop. That is one buffer, whose size
+ * follows the traffic up to a limit that can change.
  *
- * <p>Netty keeps the allocator with which a channel was read first, so setting another one later has no effect.
+ * <p>Netty keeps the allocator with which a channel was first read, so setting another one later has no effect.
  * <em>Confined to:</em> the channel's event loop.
  */
 final class ReadSizes extends AdaptiveRecvByteBufAllocator {
@@ -24,7 +24,11 @@ final class ReadSizes extends AdaptiveRecvByteBufAllocator {
         channel.config().setRecvByteBufAllocator(new ReadSizes().maxMessagesPerRead(1));
     }
 
-    /** @param maxBytes asked before each read */
+    /**
+     * Sets the channel's limit.
+     *
+     * @param maxBytes is called before each read
+     */
     static void bound(Channel channel, IntSupplier maxBytes) {
         channel.config().<ReadSizes>getRecvByteBufAllocator().maxBytes = maxBytes;
     }

@@ -10,41 +10,48 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which client sockets this node keeps.
+ * Limits the client sockets of this node, and decides which one to close when there are too many.
  *
- * <p>Terms: a socket <em>waits</em> until its client has logged in; one that only serves HTTP requests always waits.
- * Some sockets are kept free of sessions, so that clients can log in and operators get through whatever the sessions
+ * <p>A socket <em>waits</em> until its client has logged in. One that only serves HTTP requests always waits. Some
+ * sockets are reserved for waiting, so that clients can log in and operators get through however many sessions there
  * are.
  *
- * <p>A tenant may have all sessions but the last quarter. Tenants share that as they share memory ({@link
- * FreeShare}): there a tenant may have as many as are still free, times its weight. So one that is alone gets three
- * quarters, and there is always room for the next one.
+ * <p>A tenant may have all sessions except the last quarter. Tenants share that quarter as they share memory
+ * ({@link FreeShare}): a tenant may have as many sessions as are still free, times its weight. So a single tenant gets
+ * three quarters, and there is always capacity for the next tenant.
  *
- * <p><em>Invariants:</em> a new socket is not refused for the sake of others that wait. The one that has waited longest
- * is closed instead, of the same network if that has more than its share or {@code gateway.maxConnectionsPerAddress}.
- * So a flood displaces itself, and a client that logs in at once gets through. Safe for any thread.
+ * <p><em>Invariants:</em> a new socket is never refused in favour of waiting ones. Instead, the socket that has waited
+ * longest is closed (<em>displaced</em>). It is taken from the new socket's network if that exceeds its share or
+ * {@code gateway.maxConnectionsPerAddress}. So a flood displaces its own sockets, and a client that logs in at once
+ * gets through. Safe for any thread.
  */
 public final class SocketLimits {
     private static final int FREE_SHARE = 16;
     private static final int MAX_FREE = 1024;
-    /** Of all sessions, what tenants that have many already do not get. */
+    /** One in this many sessions is withheld from tenants that already have many. */
     private static final int KEPT_SHARE = 4;
 
     /**
-     * Clients of each tenant that showed a key and wait for the node: nobody takes their places, whatever comes from
-     * their network. Further ones are like all others.
+     * How many clients of each tenant are protected from displacement while they wait for the node after presenting an
+     * API key. Further ones are treated like all other sockets.
      */
     private static final int MAX_SHOWN = 16;
-    /** Of all sockets, what those of all tenants together may be; each tenant leaves as many to others. */
+    /**
+     * At most one in this many sockets is protected in that way, over all tenants. Each tenant leaves as many to others
+     * as it has.
+     */
     private static final int SHOWN_SHARE = 4;
 
     /**
-     * A socket is closed in a later turn of its event loop: with more on their way than this, no further ones are
-     * accepted for a moment.
+     * A displaced socket closes in a later turn of its event loop. While more than this many are closing, no further
+     * sockets are accepted.
      */
     private static final int MAX_CLOSING = 128;
 
-    /** For each socket that the node may have: a sixteenth of the heap that it has for one. */
+    /**
+     * The budget for large logins, for each socket that the node may have. That is a sixteenth of the heap for one
+     * socket.
+     */
     private static final long LARGE_LOGIN_BYTES = 4 * 1024;
 
     private static final long MIN_LARGE_LOGIN_BYTES = 1 << 20;
@@ -56,9 +63,9 @@ public final class SocketLimits {
     private final Counter displaced;
     private final LinkedHashSet<Entry> waiting = new LinkedHashSet<>();
     private final Long2ObjectOpenHashMap<LinkedHashSet<Entry>> byNetwork = new Long2ObjectOpenHashMap<>();
-    /** Number of sessions; no entry for none. */
+    /** The number of sessions of each tenant that has any. */
     private final Long2IntOpenHashMap byTenant = new Long2IntOpenHashMap();
-    /** Number of sockets whose client showed a key; no entry for none. */
+    /** The number of protected sockets of each tenant that has any. */
     private final Long2IntOpenHashMap shownByTenant = new Long2IntOpenHashMap();
 
     private int openCount;
@@ -75,9 +82,10 @@ public final class SocketLimits {
     }
 
     /**
-     * Takes a new socket in.
+     * Registers a new socket, which may displace another.
      *
-     * @param close closes it, in a later turn of its event loop, unless {@link Entry#mayStay}
+     * @param close must close the socket in a later turn of its event loop, unless {@link Entry#mayStay} is true by
+     *     then
      */
     Entry enter(long network, Runnable close) {
         Entry oldest;
@@ -97,7 +105,7 @@ public final class SocketLimits {
         }
     }
 
-    /** Whether those that were told to close have to be waited for before others are accepted. */
+    /** Returns whether accepting must pause until displaced sockets have closed. */
     public synchronized boolean isOverfull() {
         return openCount >= maxSockets + MAX_CLOSING;
     }
@@ -130,7 +138,7 @@ public final class SocketLimits {
         private boolean waits;
         private boolean session;
         private long tenantId;
-        /** Of the key that the client showed, while it waits for the node; else 0. */
+        /** The tenant of the API key that the client presented, while the socket is protected; otherwise 0. */
         private long shownTenantId;
 
         private boolean left;
@@ -139,7 +147,7 @@ public final class SocketLimits {
             this.close = close;
         }
 
-        /** Answers which socket has to go for it. */
+        /** Adds this socket to the waiting ones. Returns the socket that it displaces, or null. */
         private @Nullable Entry join(long from, boolean full) {
             LinkedHashSet<Entry> own = byNetwork.get(from);
             int ownCount = own == null ? 0 : own.size();
@@ -174,7 +182,7 @@ public final class SocketLimits {
             }
         }
 
-        /** The client is somebody else than who connected. */
+        /** Moves the socket to the network of the client that a proxy has reported. */
         void cameFrom(long actual) {
             Entry oldest = null;
             synchronized (SocketLimits.this) {
@@ -187,8 +195,8 @@ public final class SocketLimits {
         }
 
         /**
-         * Its session is over, and it closes when the client has read the rest: it waits again, or those who never read
-         * would keep others out.
+         * Ends the session. The socket closes when the client has read the remaining output, and counts as waiting
+         * until then. Otherwise clients that never read would lock others out.
          */
         void logout() {
             Entry oldest = null;
@@ -202,7 +210,10 @@ public final class SocketLimits {
             giveWay(oldest);
         }
 
-        /** It holds a large login of this size. Others give way if all of those take too much. */
+        /**
+         * Records the size of this socket's large login. If all large logins exceed their budget, the oldest are
+         * displaced.
+         */
         void holds(int bytes) {
             List<Entry> excess = new ArrayList<>();
             synchronized (SocketLimits.this) {
@@ -217,7 +228,7 @@ public final class SocketLimits {
             excess.forEach(SocketLimits.this::giveWay);
         }
 
-        /** It did something: others go first now. */
+        /** Records activity of the client, so that other sockets are displaced first. */
         void stirred() {
             synchronized (SocketLimits.this) {
                 if (waits && waiting.remove(this)) {
@@ -229,7 +240,11 @@ public final class SocketLimits {
             }
         }
 
-        /** The client waits for the node. @param tenant of the key that it showed; 0 for none */
+        /**
+         * Protects the socket while its client waits for the node, if the limits allow.
+         *
+         * @param tenant the tenant of the API key that the client presented; 0 for none
+         */
         void showedKey(long tenant) {
             synchronized (SocketLimits.this) {
                 if (tenant != 0
@@ -254,7 +269,10 @@ public final class SocketLimits {
             return true;
         }
 
-        /** The node has answered: unless the client is logged in now, it waits like all others. */
+        /**
+         * Ends the protection, because the node has served the first request. Unless the client has logged in, the
+         * socket waits like all others.
+         */
         void answered() {
             Entry oldest = null;
             synchronized (SocketLimits.this) {
@@ -265,7 +283,10 @@ public final class SocketLimits {
             giveWay(oldest);
         }
 
-        /** The client logged in; false if the node has no room for another session of its tenant. */
+        /**
+         * Counts the socket as a session of the tenant. Returns false if the tenant may have no more sessions on this
+         * node.
+         */
         boolean login(long tenant, int weight) {
             synchronized (SocketLimits.this) {
                 if (left || session || !hasRoom(tenant, weight)) {
@@ -279,14 +300,14 @@ public final class SocketLimits {
             }
         }
 
-        /** False once another socket has taken its place, unless the client logged in since. */
+        /** Returns false once the socket has been displaced, unless its client has logged in since. */
         boolean mayStay() {
             synchronized (SocketLimits.this) {
                 return waits || session || shownTenantId != 0;
             }
         }
 
-        /** The socket is closed. */
+        /** Unregisters the socket, because it is closed. */
         void leave() {
             synchronized (SocketLimits.this) {
                 if (!left) {

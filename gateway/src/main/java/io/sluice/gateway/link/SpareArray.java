@@ -6,20 +6,20 @@ import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the large frames of one connection share a buffer, one after the other. Between them no tenant is charged for
- * it, so the collector may take it.
+ * Reuses one buffer for the successive large frames of a connection. Between frames no tenant is charged for it, so the
+ * garbage collector may free it.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class SpareArray {
     private static final int MIN_BYTES = 8 * 1024;
 
-    /** Only the bytes that were asked for are charged, so a buffer is at most so many times as large. */
+    /** Only the requested bytes are charged, so a reused buffer may be at most this many times as large. */
     private static final int MAX_GROWTH = 2;
 
     private @Nullable WeakReference<ByteBuf> spare;
 
-    /** An empty buffer with room for so many bytes. It is valid until the next call, and needs no release. */
+    /** Returns an empty buffer with at least this capacity. It is valid until the next call, and needs no release. */
     ByteBuf buffer(int bytes) {
         if (bytes < MIN_BYTES) {
             return Unpooled.buffer(bytes);

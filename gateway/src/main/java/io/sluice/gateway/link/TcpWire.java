@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A TCP socket, with or without TLS. */
 public final class TcpWire extends ChannelWire {
-    /** Most of it is a queue of Vert.x. */
+    /** The heap of a TCP connection. Most of it is a queue of Vert.x. */
     private static final int OWN_BYTES = 5_400;
 
     private final NetSocket socket;
@@ -48,13 +48,13 @@ public final class TcpWire extends ChannelWire {
             inflow.close();
             receiver.closed();
         });
-        // Draining says goodbye in its own way.
+        // When the node drains, the protocol notifies the client itself.
         socket.shutdownHandler(listenerEnds -> {});
         // The close handler follows.
         socket.exceptionHandler(cause -> {});
     }
 
-    /** Gives the protocol what was read from the socket, and releases it. */
+    /** Passes bytes from the socket to the protocol, and releases them. */
     public void receive(ByteBuf bytes) {
         WireReceiver open = receiver;
         try {
@@ -118,7 +118,7 @@ public final class TcpWire extends ChannelWire {
     @Override
     public void close(String reason) {
         accepted.logout();
-        // Where there is one, Vert.x leaves even this close to the handler.
+        // If a shutdown handler is set, Vert.x leaves even this close to it.
         socket.shutdownHandler(null);
         socket.close();
     }

@@ -21,7 +21,10 @@ public final class ThrottledInput implements FrameInput {
 
     private static final int PATIENT_LINGERS = 6;
 
-    /** Bounds what a few bytes make the node allocate. The buffer of a larger frame grows as it arrives. */
+    /**
+     * Limits the allocation that a few received bytes can cause. The buffer of a larger frame grows as its bytes
+     * arrive.
+     */
     private static final int MAX_AHEAD_BYTES = 256 * 1024;
 
     private final SpareArray spare = new SpareArray();
@@ -68,7 +71,7 @@ public final class ThrottledInput implements FrameInput {
     public void read(ByteBuf bytes) {
         meters.bytesIn().add(bytes.readableBytes());
         connection.received(bytes.readableBytes());
-        // Only the end of a frame joins its start. The frames behind it are served where they are.
+        // Only the rest of an incomplete frame is copied to its start. The frames after it are served in place.
         int missingBytes = partialFrameBytes - rest.readableBytes();
         if (postponedBytes == 0 && missingBytes > 0 && missingBytes < bytes.readableBytes()) {
             take(bytes.readSlice(missingBytes));
@@ -136,7 +139,10 @@ public final class ThrottledInput implements FrameInput {
         }
     }
 
-    /** With room for all of a frame that is charged already, so that it is copied once. */
+    /**
+     * Copies the input into a buffer that can take all of an already charged frame, so that the frame is copied only
+     * once.
+     */
     private ByteBuf copyOf(ByteBuf input) {
         int grantedBytes = wire.inflow().isWhole() ? Math.min(partialFrameBytes, MAX_AHEAD_BYTES) : 0;
         return spare.buffer(Math.max(input.readableBytes(), grantedBytes)).writeBytes(input);
@@ -226,7 +232,7 @@ public final class ThrottledInput implements FrameInput {
         }
     }
 
-    /** In short steps, since a timer keeps the connection in memory. */
+    /** Waits for a closed socket's frames in short steps, because a timer keeps the connection in memory. */
     private void linger(int times) {
         if (times == 0) {
             end();

@@ -3,7 +3,8 @@ package io.sluice.gateway.link;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Follows the bytes of a client's WebSocket, to know how much is held of a message that is not whole (RFC 6455, 5.2).
+ * Follows the frames of a client's WebSocket, to determine how much of an incomplete message is buffered (RFC 6455,
+ * 5.2).
  *
  * <p><em>Confined to:</em> the channel's event loop.
  */
@@ -13,11 +14,11 @@ final class WebSocketFrames {
 
     private final byte[] head = new byte[10];
     private int headBytes;
-    /** Of the frame that is arriving; 0 until its head is there. */
+    /** The size of the frame that is arriving; 0 until its head is complete. */
     private long frameBytes;
 
     private long arrivedBytes;
-    /** Frames of the same message before it. */
+    /** The size of the earlier frames of the same message. */
     private long messageBytes;
 
     private int messageCount;
@@ -68,17 +69,17 @@ final class WebSocketFrames {
         arrivedBytes = 0;
     }
 
-    /** Whole messages so far. */
+    /** Returns the number of complete messages so far. */
     int messageCount() {
         return messageCount;
     }
 
-    /** What is here of a message that is not whole. */
+    /** Returns how much of the incomplete message has arrived. */
     long partBytes() {
         return messageBytes + arrivedBytes;
     }
 
-    /** Size of that message, as far as it is known. */
+    /** Returns the size of the incomplete message, as far as it is known. */
     long wholeBytes() {
         return messageBytes + Math.max(arrivedBytes, frameBytes);
     }

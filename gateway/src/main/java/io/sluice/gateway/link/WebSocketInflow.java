@@ -10,7 +10,7 @@ import io.sluice.gateway.spi.ClientConnection;
 import io.sluice.gateway.spi.Inflow;
 
 /**
- * Charges a connection for what the decoder behind it gathers of a WebSocket message.
+ * Charges a connection for the incomplete WebSocket message that Netty's decoder buffers.
  *
  * <p><em>Confined to:</em> the channel's event loop.
  */
@@ -18,7 +18,7 @@ final class WebSocketInflow extends ChannelInboundHandlerAdapter {
     private final WebSocketFrames frames = new WebSocketFrames();
     private final Inflow inflow;
     private final ClientConnection client;
-    /** There was no memory for what the client sent: nothing more is taken. */
+    /** Whether all further input is dropped, because there was no memory for it. */
     private boolean dropped;
 
     private WebSocketInflow(Inflow inflow, ClientConnection client) {

@@ -41,7 +41,7 @@ public final class WebSocketWire extends ChannelWire {
     private final ServerWebSocket socket;
     private final Endpoint.WebSocket endpoint;
     private final int maxBytes;
-    /** For what Netty gathers of a message; the other one is for what the protocol holds. */
+    /** Charges the incomplete message that Netty buffers. The inherited inflow charges what the protocol buffers. */
     private final Inflow messages;
 
     private @Nullable BytesBeforeLogin beforeLogin;
@@ -128,7 +128,7 @@ public final class WebSocketWire extends ChannelWire {
                 connection.broken(bound + cause.getMessage());
             }
         });
-        // Draining says goodbye in its own way.
+        // When the node drains, the protocol notifies the client itself.
         socket.shutdownHandler(listenerEnds -> {});
         socket.closeHandler(end -> {
             messages.close();
@@ -138,13 +138,13 @@ public final class WebSocketWire extends ChannelWire {
     }
 
     /**
-     * The client sent a close frame. Where there is a shutdown handler, Vert.x does not answer it, but it sends one of
-     * its own if the channel is closed through it.
+     * Responds to the client's close frame, and closes the channel. If a shutdown handler is set, Vert.x does not
+     * respond to that frame, but sends its own if the channel is closed through it.
      */
     private void leave(ClientConnection connection) {
         connection.leaving();
         if (closeSent) {
-            // It answers the node's close frame, and a second one would be an error.
+            // The client's frame is the response to the node's close frame, and a second one would be an error.
             var unused = context.close();
             return;
         }
@@ -173,7 +173,9 @@ public final class WebSocketWire extends ChannelWire {
         return room;
     }
 
-    /** On the heap: a message is cut into WebSocket frames whose memory is not released explicitly. */
+    /**
+     * Allocates on the heap, because a message is split into WebSocket frames whose memory is not released explicitly.
+     */
     @Override
     public ByteBuf buffer(int bytes) {
         return Unpooled.buffer(bytes);
@@ -189,16 +191,16 @@ public final class WebSocketWire extends ChannelWire {
         return socket.writeTextMessage(text);
     }
 
-    /** Clients answer a ping by themselves. */
+    /** Sends a WebSocket ping, to which clients respond automatically. */
     @Override
     public Future<Void> ping() {
         return socket.writePing(Buffer.buffer(0));
     }
 
     /**
-     * Sends what is written in one turn of the loop by one system call: Vert.x flushes each message.
+     * Combines the writes of one turn into one system call. Otherwise Vert.x flushes each message.
      *
-     * @return a task that sends at once what was gathered
+     * @return a task that flushes the buffered writes at once
      */
     static Runnable gatherWrites(ChannelPipeline pipeline) {
         var gatherer =
@@ -211,13 +213,13 @@ public final class WebSocketWire extends ChannelWire {
         };
     }
 
-    /** The reason stands in the close frame, as far as there is room. */
+    /** Sends as much of the reason as fits into the close frame. */
     @Override
     public void close(String reason) {
         accepted.logout();
         if (!socket.isClosed() && !closeSent) {
             closeSent = true;
-            // Where there is one, Vert.x leaves even this close to the handler.
+            // If a shutdown handler is set, Vert.x leaves even this close to it.
             socket.shutdownHandler(null);
             socket.close(reason.isEmpty() ? NORMAL : POLICY_VIOLATION, shortened(reason));
         }

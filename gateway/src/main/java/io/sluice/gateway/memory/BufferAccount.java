@@ -29,7 +29,7 @@ public final class BufferAccount {
         this.tenant = tenant;
     }
 
-    /** For tests and for what has no connection. */
+    /** Opens an account that belongs to no connection. */
     public static BufferAccount open(BufferBudget budget, long tenantId, int weight) {
         return new BufferAccount(budget, budget.enter(tenantId, weight));
     }
@@ -51,8 +51,8 @@ public final class BufferAccount {
     }
 
     /**
-     * Takes the bytes if the tenant may have them now. If not, the account waits: it should try again until it has them
-     * or calls {@link #waitNoMore}.
+     * Takes the bytes if the tenant may have them now, and returns whether it did. Otherwise the account counts as
+     * waiting, and the caller must retry until it succeeds, or call {@link #waitNoMore}.
      */
     public boolean take(long bytes) {
         if (closed) {
@@ -69,14 +69,14 @@ public final class BufferAccount {
         return true;
     }
 
-    /** Takes bytes that are here already, or gives back where there are less than none. */
+    /** Charges bytes that have already arrived, without checking a limit. A negative number releases bytes. */
     public void add(long bytes) {
         if (!closed && bytes != 0) {
             charge(bytes);
         }
     }
 
-    /** Takes the part that is here already of what {@link #take} has just refused. */
+    /** Charges the part that has already arrived of the bytes that {@link #take} has just refused. */
     public void addUngranted(long bytes) {
         add(bytes);
         ungranted(bytes);
@@ -119,32 +119,32 @@ public final class BufferAccount {
         return lacksBudgetFor(bytes) || mustDrainFor(bytes);
     }
 
-    /** Whether its tenant has a loan, and would have room for so much more without it. */
+    /** Returns whether the tenant has a loan, and would have capacity for this many more bytes without it. */
     public boolean fitsBesideLoan(long bytes) {
         return budget.admitsBesideLoan(this, bytes);
     }
 
-    /** Whether it uses anything while its tenant has more than its share. */
+    /** Returns whether this account uses any memory while its tenant exceeds its share. */
     public boolean isOver() {
         return usedBytes > 0 && lacksBudgetFor(0);
     }
 
-    /** Whether the node has no room left, and this tenant has a large part of it: the connection must end. */
+    /** Returns whether the budget is used up and this tenant has a large part of it. The connection must then end. */
     public boolean isExhausted() {
         return !closed && budget.isExhaustedBy(tenant);
     }
 
-    /** Whether the tenant holds so much without a grant that a connection must end which adds to it. */
+    /** Returns whether the tenant uses so much ungranted memory that a connection which adds to it must end. */
     public boolean isExceeded() {
         return !closed && budget.isExceededBy(tenant);
     }
 
-    /** Whether a client waits for more memory than is free. */
+    /** Returns whether any client waits for more memory than is free. */
     public boolean isScarce() {
         return budget.isShort();
     }
 
-    /** What it was refused is no longer wanted. */
+    /** Stops waiting for the bytes that {@link #take} has refused. */
     public void waitNoMore() {
         if (waits) {
             waits = false;
@@ -161,7 +161,7 @@ public final class BufferAccount {
         return part;
     }
 
-    /** The account is this tenant's from now on, with all that it has. */
+    /** Transfers the account and its bytes to another tenant. */
     void moveTo(long tenantId, int weight) {
         long moved = usedBytes;
         release(moved);
@@ -171,7 +171,7 @@ public final class BufferAccount {
         add(moved);
     }
 
-    /** Gives everything back. */
+    /** Releases all bytes, and closes the account. */
     public void close() {
         if (!closed) {
             waitNoMore();

@@ -53,14 +53,17 @@ public final class BufferBudget {
         this.maxBytes = maxBytes;
     }
 
-    /** The account that gets what is given back, until it has these bytes. */
+    /** The account for which released memory is set aside, until it has these bytes. */
     private record Turn(BufferAccount account, long bytes) {}
 
     public long maxBytes() {
         return maxBytes;
     }
 
-    /** May exceed the bound by what had arrived already, see {@link BufferAccount#add}. */
+    /**
+     * Returns the used bytes. They may exceed the maximum by bytes that had already arrived; see
+     * {@link BufferAccount#add}.
+     */
     public long usedBytes() {
         return usedBytes.get();
     }
@@ -80,7 +83,11 @@ public final class BufferBudget {
         return turn.get() != null;
     }
 
-    /** @param weight holds for all accounts of the tenant from now on */
+    /**
+     * Registers an account of the tenant.
+     *
+     * @param weight applies to all accounts of the tenant from now on
+     */
     Tenant enter(long tenantId, int weight) {
         return tenants.compute(tenantId, (id, before) -> {
             Tenant tenant = before == null ? new Tenant(id) : before;
@@ -90,7 +97,7 @@ public final class BufferBudget {
         });
     }
 
-    /** The tenant has another weight now. */
+    /** Changes the tenant's weight. */
     void weigh(long tenantId, int weight) {
         tenants.computeIfPresent(tenantId, (id, tenant) -> {
             tenant.weight = weight;
@@ -98,7 +105,7 @@ public final class BufferBudget {
         });
     }
 
-    /** One more account of a tenant that has one. */
+    /** Registers a further account of a tenant that already has one. */
     Tenant enter(Tenant tenant) {
         return enter(tenant.id, tenant.weight);
     }
@@ -121,12 +128,15 @@ public final class BufferBudget {
         return heap.roomBytes(tenant.id, HeapUse.BUFFERS);
     }
 
-    /** Whether the account may have this much more, {@code bytes} in all. */
+    /** Returns whether the account may grow by {@code more}, to a total of {@code bytes}. */
     boolean admits(BufferAccount account, long more, long bytes) {
         return recordDecision(account, more, fits(account, more, bytes));
     }
 
-    /** Every denial passes here, so that a loan learns of those who wait behind it. */
+    /**
+     * Returns {@code admitted}. Every denial must pass through this method, so that it is recorded against the tenant's
+     * loan.
+     */
     boolean recordDecision(BufferAccount account, long moreBytes, boolean admitted) {
         if (!admitted && moreBytes > 0) {
             loan.refused(account);
@@ -134,7 +144,7 @@ public final class BufferBudget {
         return admitted;
     }
 
-    /** Whether the tenant has a loan, and could hold so much more if it had not. */
+    /** Returns whether the tenant has a loan, and could use this many more bytes without it. */
     boolean admitsBesideLoan(BufferAccount account, long bytes) {
         Tenant tenant = account.tenant();
         long lentBytes = loan.lentBytes(tenant);
@@ -151,7 +161,10 @@ public final class BufferBudget {
         return bytes <= FreeShare.limit(freeBytes, account.tenant().weight, 0) - tenantBytes;
     }
 
-    /** Stricter than {@link #admits}: the share counts after the growth, and at least as much stays free. */
+    /**
+     * Returns whether a message may grow by these bytes. This is stricter than {@link #admits}: the share is computed
+     * as it would be after the growth, and at least as much must stay free.
+     */
     boolean admitsGrowth(BufferAccount account, long bytes) {
         return recordDecision(account, bytes, fitsGrowth(account, bytes));
     }
@@ -171,7 +184,7 @@ public final class BufferBudget {
                 && (isSmall || bytes <= heapCapacityBytes(tenant));
     }
 
-    /** Negative if the bound is exceeded. */
+    /** Returns the free bytes, which are negative if the maximum is exceeded. */
     private long freeBytes() {
         return maxBytes + loan.lentBytes() - usedBytes.get();
     }
@@ -183,8 +196,8 @@ public final class BufferBudget {
     }
 
     /**
-     * The account waits for memory. If its tenant has next to nothing, and no other one has the turn, memory that
-     * others release is kept for it.
+     * Records that the account waits for memory. If its tenant uses almost nothing, memory that others release is set
+     * aside for it, unless that is already being done for another account.
      */
     void awaitTurn(BufferAccount account, long bytes) {
         if (account.tenant().usedBytes.get() <= maxBytes / LITTLE_SHARE && bytes <= maxBytes) {
@@ -192,7 +205,7 @@ public final class BufferBudget {
         }
     }
 
-    /** The account has what it waited for, or waits no more. */
+    /** Stops setting memory aside for the account, because it has its bytes or no longer waits. */
     void endTurn(BufferAccount account) {
         Turn now = turn.get();
         if (now != null && now.account == account) {
@@ -200,14 +213,14 @@ public final class BufferBudget {
         }
     }
 
-    /** Whether all is used, a large part of it by this tenant. */
+    /** Returns whether the budget is used up, and this tenant has a large part of it. */
     boolean isExhaustedBy(Tenant tenant) {
         return freeBytes() < 0 && tenant.usedBytes.get() > maxBytes / MUCH_SHARE;
     }
 
     /**
-     * Whether little is free for the others while this tenant holds much that came without being granted. What it was
-     * granted does not count: it had room for that before the others came.
+     * Returns whether little memory is free while this tenant uses much that arrived without being granted. Granted
+     * memory does not count, because the tenant had capacity for it before the other tenants needed any.
      */
     boolean isExceededBy(Tenant tenant) {
         return freeBytes() < maxBytes / MIN_FREE_SHARE && tenant.ungrantedBytes.get() > maxBytes / MUCH_SHARE;
@@ -217,7 +230,7 @@ public final class BufferBudget {
         tenant.ungrantedBytes.addAndGet(bytes);
     }
 
-    /** A tenant's sum. */
+    /** The sums over all accounts of one tenant. */
     static final class Tenant {
         private final long id;
         private final AtomicLong usedBytes = new AtomicLong();

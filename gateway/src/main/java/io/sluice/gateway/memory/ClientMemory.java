@@ -4,27 +4,31 @@ import io.sluice.config.HeapAccount;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node may hold for its clients.
+ * The three budgets for the buffers of this node's clients.
  *
- * <p>Received and unsent bytes have budgets of their own, since reading from a client stops for what it sent, and never
- * for what it has not taken: its acks come over the same socket. So have requests of clients that have proved nothing,
- * since many of those could take from tenants what these share.
+ * <p>Received and unsent bytes have separate budgets. The node stops reading from a client because of what it has sent,
+ * but never because of its unread output, since its acks arrive on the same socket. Requests of unauthenticated clients
+ * have a third budget, so that they cannot use the memory of tenants.
  *
- * @param received frames and messages that are not whole, publishes without an outcome or held for JSON clients, bodies
- *     of tenants' HTTP requests, pages of peeks; on the heap
- * @param unsent answers and deliveries that the client has not taken; in direct memory, or on the heap for WebSockets
- * @param requests bodies of HTTP requests whose clients have not proved who they are; on the heap
+ * @param received incomplete frames and messages, publishes that are buffered or have no outcome, bodies of tenants'
+ *     HTTP requests, and pages of peeks; on the heap
+ * @param unsent responses and deliveries that the client has not read; in direct memory, or on the heap for WebSockets
+ * @param requests bodies of HTTP requests whose clients have not authenticated; on the heap
  */
 public record ClientMemory(BufferBudget received, BufferBudget unsent, BufferBudget requests) {
     /** Enough for one body of the largest size. */
     private static final int REQUESTS_SHARE = 8;
 
-    /** Without a limit of the heap. */
+    /** Creates budgets that report to no heap limit. */
     public static ClientMemory of(long bytes) {
         return of(bytes, HeapAccount.unlimited());
     }
 
-    /** Half of the bytes for what clients sent. @param heap is charged what tenants hold */
+    /**
+     * Creates the budgets, with half of the bytes for received data.
+     *
+     * @param heap is charged with the tenants' bytes
+     */
     public static ClientMemory of(long bytes, HeapAccount heap) {
         long requestBytes = bytes / REQUESTS_SHARE;
         return new ClientMemory(
@@ -33,12 +37,12 @@ public record ClientMemory(BufferBudget received, BufferBudget unsent, BufferBud
                 new BufferBudget(requestBytes));
     }
 
-    /** With the memory for unproven requests in the place of that for what tenants sent. */
+    /** Returns a view in which received bytes are charged to the budget for unauthenticated requests. */
     public ClientMemory ofRequests() {
         return new ClientMemory(requests, unsent, requests);
     }
 
-    /** Takes memory for what a tenant sends; returns what gives it back, or null if the tenant has to wait. */
+    /** Takes memory for a tenant's input. Returns the task that releases it, or null if the tenant must wait. */
     public @Nullable Runnable takeReceived(long tenantId, int weight, long bytes) {
         BufferAccount account = BufferAccount.open(received, tenantId, weight);
         if (account.take(bytes)) {
@@ -48,7 +52,10 @@ public record ClientMemory(BufferBudget received, BufferBudget unsent, BufferBud
         return null;
     }
 
-    /** As {@link #takeReceived}, for what is made on the heap for a tenant. It leaves as much free as it takes. */
+    /**
+     * Like {@link #takeReceived}, for data that the node creates on the heap for a tenant. It leaves as much free as it
+     * takes.
+     */
     public @Nullable Runnable takeGrowth(long tenantId, int weight, long bytes) {
         BufferAccount account = BufferAccount.open(received, tenantId, weight);
         if (received.admitsGrowth(account, bytes)) {
@@ -59,7 +66,7 @@ public record ClientMemory(BufferBudget received, BufferBudget unsent, BufferBud
         return null;
     }
 
-    /** The tenant has another weight now. */
+    /** Changes the tenant's weight. */
     public void weigh(long tenantId, int weight) {
         received.weigh(tenantId, weight);
         unsent.weigh(tenantId, weight);

@@ -2,9 +2,11 @@ package io.sluice.gateway.memory;
 
 import org.jspecify.annotations.Nullable;
 
-/** The accounts of one connection. <em>Confined to:</em> its event loop. */
+/**
+ * One connection's accounts in the budgets of {@link ClientMemory}. <em>Confined to:</em> the connection's event loop.
+ */
 public final class ConnectionMemory {
-    /** Connections without a session share one account holder. */
+    /** The tenant id that all connections share until their login. */
     static final long NO_TENANT = 0;
 
     private final BufferAccount received;
@@ -30,13 +32,16 @@ public final class ConnectionMemory {
         return unsent;
     }
 
-    /** For what grows out of received bytes, which its reader paces. Only after the login. */
+    /**
+     * Returns the account for expanding received bytes. It has no throttle, because the reading of input is throttled.
+     * Call it only after the login.
+     */
     public GrowthAccount inputGrowth() {
         inputGrowth = inputGrowth == null ? growthOf(received, GrowthThrottle.NONE) : inputGrowth;
         return inputGrowth;
     }
 
-    /** For what grows on its way to the client. Only after the login. */
+    /** Returns the account for expanding messages on their way to the client. Call it only after the login. */
     public GrowthAccount outputGrowth() {
         outputGrowth = outputGrowth == null ? growthOf(unsent, waiters.throttle()) : outputGrowth;
         return outputGrowth;
@@ -54,7 +59,7 @@ public final class ConnectionMemory {
         return waiters;
     }
 
-    /** The client logged in: what it has counts for its tenant. */
+    /** Transfers the accounts to the tenant of a client that has logged in. */
     public void join(long newTenantId, int weight) {
         tenantId = newTenantId;
         received.moveTo(newTenantId, weight);
@@ -66,12 +71,12 @@ public final class ConnectionMemory {
         return tenantId != NO_TENANT;
     }
 
-    /** 0 before the login. */
+    /** Returns the tenant's id, or 0 before the login. */
     public long tenantId() {
         return tenantId;
     }
 
-    /** The socket is closed, and what was held for it is free. */
+    /** Releases all memory of the connection, because its socket is closed. */
     public void close() {
         received.close();
         unsent.close();

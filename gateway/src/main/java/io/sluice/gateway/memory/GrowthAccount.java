@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges one account for bytes that do not exist yet, and keeps the work that waits for them. Protocols use it
- * through {@code Reservation}.
+ * Charges one {@link BufferAccount} for bytes that do not exist yet, such as a decompressed body, and keeps the tasks
+ * that wait for such bytes. Protocols use it through {@code Reservation}.
  *
- * <p>Bytes come from the tenant's share if they fit. Otherwise they come from the {@link GrowthLoan}, in turn.
- * Work that can wait also does so for its {@link GrowthThrottle}. <em>Confined to:</em> the connection's event loop.
+ * <p>Bytes come from the tenant's share if they fit. Otherwise the account waits for a {@link GrowthLoan}. A task that
+ * can wait also waits for the {@link GrowthThrottle}. <em>Confined to:</em> the connection's event loop.
  */
 public final class GrowthAccount {
     private final BufferAccount account;
@@ -47,7 +47,11 @@ public final class GrowthAccount {
         throttle.grows(account.tenant().id(), bytes);
     }
 
-    /** @param retry runs once when it is worth asking again; null if the caller does not wait */
+    /**
+     * Takes the bytes from the tenant's share or as a loan, and returns whether it did.
+     *
+     * @param retry runs once when the caller should try again; null if the caller does not wait
+     */
     public boolean take(long bytes, @Nullable Runnable retry) {
         if (closed) {
             return false;
@@ -71,7 +75,7 @@ public final class GrowthAccount {
         return granted;
     }
 
-    /** If so, what waits is looked at in a later turn of the loop. */
+    /** Returns whether the throttle delays the tenant. If so, the waiting tasks are checked in a later turn. */
     private boolean mustYield() {
         if (throttle.admits(account.tenant().id())) {
             return false;
@@ -97,7 +101,9 @@ public final class GrowthAccount {
                                 || retry.equals(waiting.keySet().iterator().next()));
     }
 
-    /** The connection keeps its place in the line, so a client that asks again does not start at the end. */
+    /**
+     * Cancels a retry. The connection keeps its position among the waiters for a loan, in case its client tries again.
+     */
     public void forget(Runnable retry) {
         waiting.remove(retry);
     }
@@ -114,7 +120,7 @@ public final class GrowthAccount {
                 resume(retry, hasTurn);
             }
         }
-        // Work that only waits for its turn must not block the line.
+        // A task that only waits for the throttle must not block the waiters for a loan.
         if (waiting.values().stream().anyMatch(bytes -> !account.budget().admitsGrowth(account, bytes))) {
             loan.join(account);
         } else if (closed || loan.isOfferedTo(account) || !loan.hasLine()) {
@@ -124,7 +130,7 @@ public final class GrowthAccount {
         return false;
     }
 
-    /** A failed task must not end the polling: the account would block the line. */
+    /** Runs a retry. Its exception must not end the polling, or this account would block the waiters for a loan. */
     private void resume(Runnable retry, boolean hasTurn) {
         resumed = hasTurn ? retry : null;
         MemoryWaiters.tryAgain(() -> {
@@ -138,7 +144,7 @@ public final class GrowthAccount {
         account.release(bytes);
     }
 
-    /** Whether it has the loan. {@link #repay} must follow. */
+    /** Returns whether this account has a loan. If so, the caller must eventually call {@link #repay}. */
     public boolean hasLoan() {
         return loan.isLentTo(account);
     }
@@ -157,7 +163,11 @@ public final class GrowthAccount {
         return loan.isAwaited();
     }
 
-    /** Whether its tenant was denied memory during its loan. @param isShared several clients use this account */
+    /**
+     * Returns whether the tenant was denied memory during its loan.
+     *
+     * @param isShared whether several clients use this account, so that its own denials count too
+     */
     public boolean blocksTenant(boolean isShared) {
         return loan.blocks(account.tenant(), isShared);
     }

@@ -40,7 +40,7 @@ final class GrowthLoan {
         }
     }
 
-    /** The account was denied memory. That counts against the loan that its tenant has now. */
+    /** Records that the account was denied memory, against the loan that its tenant has now. */
     void refused(BufferAccount account) {
         Loan loan = loans.get(account.tenant());
         if (loan != null && loan.borrower.equals(account)) {
@@ -50,7 +50,11 @@ final class GrowthLoan {
         }
     }
 
-    /** Whether the tenant was denied memory during its loan. @param alsoBorrower whether its own account counts */
+    /**
+     * Returns whether the tenant was denied memory during its loan.
+     *
+     * @param alsoBorrower whether denials of the borrowing account count
+     */
     boolean blocks(Tenant tenant, boolean alsoBorrower) {
         Loan loan = loans.get(tenant);
         return loan != null && (loan.refusedAnother || alsoBorrower && loan.refusedBorrower);
@@ -79,7 +83,10 @@ final class GrowthLoan {
         return !next.isEmpty() && loans.size() >= MAX_LOANS;
     }
 
-    /** Each free loan is offered to another tenant, so one that is slow to take its turn holds up no other. */
+    /**
+     * Returns whether the account may borrow now. Each free loan is offered to a different tenant, so a tenant that is
+     * slow to take its loan delays no other.
+     */
     boolean isOfferedTo(BufferAccount account) {
         List<BufferAccount> first = next;
         int place = 0;
@@ -91,7 +98,7 @@ final class GrowthLoan {
                 && !loans.containsKey(account.tenant());
     }
 
-    /** An account that is in the line keeps its place. */
+    /** Adds the account to the waiters. An account that already waits keeps its position. */
     synchronized void join(BufferAccount account) {
         line.computeIfAbsent(account.tenant(), tenant -> new LinkedHashSet<>()).add(account);
         findNext();
@@ -105,7 +112,7 @@ final class GrowthLoan {
         findNext();
     }
 
-    /** Returns false unless it is the account's turn. */
+    /** Lends the bytes to the account. Returns false unless a loan is offered to it. */
     synchronized boolean borrow(BufferAccount account, long bytes) {
         if (!isOfferedTo(account)) {
             return false;
@@ -116,7 +123,9 @@ final class GrowthLoan {
         return true;
     }
 
-    /** The borrower's tenant goes to the end of the line. Any other account changes nothing. */
+    /**
+     * Ends the account's loan, and moves its tenant to the end of the waiters. Does nothing if the account has no loan.
+     */
     synchronized void repay(BufferAccount account) {
         if (isLentTo(account)) {
             Set<BufferAccount> ofTenant = line.remove(account.tenant());

@@ -2,7 +2,7 @@ package io.sluice.gateway.memory;
 
 /** Shares the time of an event loop among the tenants whose messages grow. <em>Confined to:</em> that loop. */
 public interface GrowthThrottle {
-    /** Counts nothing and holds nothing back. */
+    /** A throttle that counts nothing and admits everything. */
     GrowthThrottle NONE = new GrowthThrottle() {
         @Override
         public boolean admits(long tenantId) {
@@ -21,9 +21,9 @@ public interface GrowthThrottle {
     /** Whether another message of the tenant may grow in this turn. */
     boolean admits(long tenantId);
 
-    /** So many bytes are about to be made. */
+    /** Records that this many bytes are about to be created. */
     void grows(long tenantId, long bytes);
 
-    /** Runs the task in a later turn, after {@link #admits} has answered false. */
+    /** Runs the task in a later turn. Call it after {@link #admits} has returned false. */
     void continueLater(long tenantId, Runnable task);
 }

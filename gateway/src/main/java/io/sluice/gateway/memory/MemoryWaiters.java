@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Those on one event loop that wait for memory. They try again every few milliseconds, one after the other: memory is
- * given back on all loops, and telling each other of it would cost more than a short wait while the node is short.
+ * The tasks of one event loop that wait for memory. They retry every few milliseconds, one after the other. Memory is
+ * released on all event loops, and notifying each other would cost more than this short delay during a shortage.
  *
- * <p><em>Confined to:</em> the event loop.
+ * <p><em>Confined to:</em> one event loop.
  */
 public final class MemoryWaiters {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWaiters.class);
@@ -27,10 +27,10 @@ public final class MemoryWaiters {
         void after(long delayMs, Runnable task);
     }
 
-    /** Whoever waits. */
+    /** A task that waits for memory. */
     @FunctionalInterface
     public interface Waiter {
-        /** Answers whether it has what it needs, or needs nothing more. */
+        /** Retries, and returns whether the wait is over. */
         boolean tryAgain();
     }
 
@@ -47,7 +47,7 @@ public final class MemoryWaiters {
         return throttle;
     }
 
-    /** Adding it twice is adding it once. */
+    /** Adds a waiter, unless it is already waiting. */
     public void add(Waiter waiter) {
         waiters.add(waiter);
         arm();
@@ -84,7 +84,7 @@ public final class MemoryWaiters {
         arm();
     }
 
-    /** A bug in the service of one connection must not reach the others. */
+    /** Retries one waiter, and catches its exceptions, so that a bug in one connection does not affect the others. */
     static boolean tryAgain(Waiter waiter) {
         try {
             return waiter.tryAgain();

@@ -5,14 +5,14 @@ import io.sluice.queuegroups.api.StreamRead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the first message with a stream's greatest timestamp, by searches for times. The first search takes the
- * shard's guess, and the second one shows that no message is later. Only if the guess was wrong, as after a removal of
- * that message, up to 64 further ones bisect the time.
+ * Finds the first message with a stream's greatest timestamp, through a series of searches by time. The first search
+ * returns the shard's guess, and the second proves that no message is later. If the guess was wrong, for example after
+ * that message was removed, up to 64 further searches bisect the time.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 final class GreatestTime {
-    /** That of a record without a timestamp. */
+    /** The timestamp of a record that has none. */
     private static final long MIN_MS = -1;
 
     /** A step goes no further than this or twice the best time, since real times are far below the greatest long. */
@@ -21,23 +21,26 @@ final class GreatestTime {
     private long wantedMs = StreamRead.GREATEST_TIME;
     private @Nullable Place best;
 
-    /** No message is later. */
+    /** No message has a later timestamp than this. */
     private long ceilingMs = Long.MAX_VALUE;
 
-    /** Messages from here on came after the question. They do not count, or a busy stream would never have a result. */
+    /**
+     * The stream's end offset at the first search. Later messages are ignored, or a busy stream would never have a
+     * result.
+     */
     private long endOffset;
 
-    /** The time of the next search. */
+    /** Returns the time to search for next. */
     long wantedMs() {
         return wantedMs;
     }
 
-    /** Where the next search may begin. */
+    /** Returns the offset at which the next search may begin. */
     long fromOffset() {
         return best == null ? 0 : best.offset();
     }
 
-    /** Takes the result of a search. Returns the answer, or null if a further search is needed. */
+    /** Records the result of a search. Returns the final result, or null if a further search is needed. */
     @Nullable
     Place searched(Place found) {
         boolean guessed = wantedMs == StreamRead.GREATEST_TIME;

@@ -16,14 +16,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks shards for offsets, step by step until each stream has its answer. Each step costs an operation.
+ * Searches the shards for offsets, in steps, until each stream has its result. Each step counts as one operation of the
+ * tenant.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 final class OffsetSearch {
-    /** Outlasts an election, which some clients would not retry. */
+    /**
+     * How long to retry an unavailable shard. That is longer than an election, because some clients would not retry.
+     */
     private static final int AWAY_MS = 4_000;
-    /** Less than clients wait for an answer. */
+    /** The time limit of a search, which is shorter than the clients' timeouts. */
     private static final int LONGEST_MS = 20_000;
 
     final Promise<List<Place>> result = Promise.promise();
@@ -48,7 +51,7 @@ final class OffsetSearch {
             this.search = search;
         }
 
-        /** Begins anew, for a stream that was recreated too. */
+        /** Starts the search of this stream, or restarts it if the stream was recreated. */
         void begin(long id) {
             queueId = id;
             offset = 0;
@@ -105,8 +108,8 @@ final class OffsetSearch {
                                 queue.groupId(),
                                 item.queueId,
                                 item.offset,
-                                0,
-                                0,
+                                /* maxCount= */ 0,
+                                /* maxBytes= */ 0,
                                 item.wantedMs(),
                                 item.search.uncommitted() && scope.hasTransactions()));
     }

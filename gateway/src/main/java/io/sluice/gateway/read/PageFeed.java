@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the messages of one read to its sink, in steps. At the first compressed message, it finds what the rest
- * will grow to, and the next step needs a reservation.
+ * Passes the messages of one read to its sink, in steps. At the first compressed message, it computes the decompressed
+ * size of the rest. The next step then needs a reservation for that.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
 final class PageFeed {
-    /** Up to this, a change of threads takes longer than the work. */
+    /** Up to this size, a change of threads takes longer than the work. */
     private static final int SMALL_BYTES = 64 << 10;
 
     /** Below this, compression saves too little to pay for a change of threads. */
@@ -24,7 +24,7 @@ final class PageFeed {
 
     private static final int STEP_BYTES = 256 << 10;
 
-    /** Only the first message may grow to more. */
+    /** The limit for the decompressed messages of one read. Only the first message may exceed it. */
     private static final int MAX_GROWN_BYTES = 2 << 20;
 
     private final List<ReadPortion> portions;
@@ -40,7 +40,7 @@ final class PageFeed {
     private int nextPortion;
     private boolean done;
 
-    /** @param maxBytes of the poll */
+    /** @param maxBytes the poll's limit */
     PageFeed(List<ReadPortion> portions, Sink sink, int maxBytes) {
         this.portions = portions;
         this.sink = sink;
@@ -55,7 +55,7 @@ final class PageFeed {
                 .sum();
     }
 
-    /** On the event loop, before the first step. */
+    /** Announces the size to the sink. Call it on the event loop, before the first step. */
     void begin() {
         try {
             sink.expect((int) bytes);
@@ -84,12 +84,12 @@ final class PageFeed {
         return awaitsRoom;
     }
 
-    /** Of the very first message, without which nothing can be sent. */
+    /** Returns the decompressed size of the read's first message, without which nothing can be sent. */
     long firstGrownBytes() {
         return firstGrownBytes;
     }
 
-    /** Of the other messages that the poll's limits admit. */
+    /** Returns the decompressed size of the other messages that fit the poll's limits. */
     long laterGrownBytes() {
         return grownBytes - firstGrownBytes;
     }
@@ -98,7 +98,7 @@ final class PageFeed {
         awaitsRoom = false;
     }
 
-    /** Returns whether the next step can follow at once. */
+    /** Performs one step. Returns whether the next step can follow at once. */
     boolean step() {
         try {
             feed();
@@ -132,7 +132,7 @@ final class PageFeed {
         done = true;
     }
 
-    /** Returns whether the sink may take more of that stream. */
+    /** Passes one piece to the sink. Returns whether the sink may accept more of that stream. */
     private boolean feed(ReadPortion portion, Piece piece) {
         ByteBuffer messages = piece.messages();
         int count = sink.take(portion.from, piece.offset(), piece.publishedMs(), messages);

@@ -14,20 +14,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second half of a poll: gets messages from the shards, and has them fed to a sink. It holds the memory for both,
- * and one of the tenant's turns. It may begin before the poll that claims it, but no message grows until then.
+ * The second half of a poll, which fetches messages from the shards and feeds them to a sink. It reserves the memory
+ * for both, and has a <em>turn</em>, which is a slot in the tenant's {@code ReadScheduler}. It may begin before the
+ * poll that claims it, but decompresses no message until then.
  *
- * <p><em>Invariants:</em> the turn and the memory last until the shards and the worker are done, so a client gains
- * nothing by hanging up. <em>Confined to:</em> one event loop.
+ * <p><em>Invariants:</em> the turn and the memory stay reserved until the shards and the worker are done, so a client
+ * gains nothing by disconnecting. <em>Confined to:</em> one event loop.
  */
 final class PageRead {
-    /** The messages, and what the sink makes of them. */
+    /** The memory covers two copies: the messages, and the sink's output. */
     static final int COPIES = 2;
 
-    /** How long messages that were read wait for memory to grow in. */
+    /** How long messages that were read wait for the memory to decompress them. */
     private static final int ROOM_WAIT_MS = 2_000;
 
-    /** In the order in which they are served. */
+    /** The streams, in the order in which they are served. */
     final List<ReadPortion> portions = new ArrayList<>();
 
     final Sink sink;
@@ -40,7 +41,7 @@ final class PageRead {
     private @Nullable PageFeed feed;
     private @Nullable Listener listener;
     private long reservedBytes;
-    /** Of shards, or the worker. */
+    /** How many responses of shards, or tasks of the worker, are outstanding. */
     private int awaitedCount;
 
     private boolean hasTurn;
@@ -48,18 +49,18 @@ final class PageRead {
     private boolean handedOver;
     private volatile boolean closed;
 
-    /** One method is called once, unless the read is closed before. */
+    /** Receives the read's outcome. Exactly one method is called, unless the read is closed first. */
     interface Listener {
-        /** The sink has all that it takes, which may be nothing. */
+        /** Called when the sink has all messages that it accepts, which may be none. */
         void fed(PageRead read);
 
-        /** The first message found no memory to grow in. */
+        /** Called when there was no memory to decompress the first message. */
         void lackedRoom();
 
         void failed(Throwable cause);
     }
 
-    /** @param maxBytes of the poll */
+    /** @param maxBytes the poll's limit */
     PageRead(ReadScope scope, ReadPlan plan, int maxBytes, Sink sink) {
         this.scope = scope;
         this.sink = sink;
@@ -71,7 +72,11 @@ final class PageRead {
         plan.cursors.forEach((stream, cursor) -> portions.add(new ReadPortion(stream, cursor)));
     }
 
-    /** @param takenBytes of its memory, by the caller */
+    /**
+     * Sends the read to the shards.
+     *
+     * @param takenBytes how much of the read's memory the caller has already taken
+     */
     void begin(StreamRead.Kind kind, long takenBytes) {
         memory.add(reservedBytes - takenBytes);
         beginTurn();
@@ -80,12 +85,12 @@ final class PageRead {
         awaitedCount = byShard.size();
         byShard.forEach((shard, ofShard) -> {
             List<Cursor> cursors = ofShard.stream().map(each -> each.cursor).toList();
-            StreamRead read = new StreamRead(kind, scope.tenantId(), scope.origin(), scope.reader(), 0, 0, cursors);
+            StreamRead read = new StreamRead(kind, scope.tenantId(), scope.origin(), scope.reader(), /* minBytes= */ 0, /* waitMs= */ 0, cursors);
             scope.ask(shard, read, parts -> arrived(ofShard, parts));
         });
     }
 
-    /** A poll that has its turn wants the messages. The listener may be called at once. */
+    /** Claims the messages for a poll that the scheduler has admitted. The listener may be called at once. */
     void claim(Listener claimant) {
         listener = claimant;
         beginTurn();
@@ -189,7 +194,7 @@ final class PageRead {
         proceed();
     }
 
-    /** Also drops the messages, since a timer may still refer to this. */
+    /** Releases the turn and the memory. It also drops the messages, because a timer may still refer to this object. */
     private void free() {
         if (!handedOver) {
             handedOver = true;

@@ -12,24 +12,24 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first half of a poll: waits until its streams have enough. No messages travel, so it holds no memory for them,
- * and nothing is wasted when another shard answers first.
+ * The first half of a poll, which waits until its streams have enough bytes. It transfers no messages, so it reserves
+ * no memory for them, and nothing is wasted when another shard responds first.
  *
- * <p>It waits in {@link StreamWaits}. It asks the shards itself only where a shared response is not enough: to hear
- * each of several shards first, for a short wait, and to confirm that an offset is out of range. <em>Confined to:</em>
- * one event loop.
+ * <p>It waits in {@link StreamWaits}. It queries the shards itself only where a shared response is not enough: for the
+ * first response of each of several shards, for a short wait, and to confirm that an offset is out of range.
+ * <em>Confined to:</em> one event loop.
  */
 final class PollWatch implements StreamWaits.Listener {
-    /** How long a silent shard holds up the others. */
+    /** How long a poll waits for a shard that does not respond, when others have. */
     private static final int GRACE_MS = 250;
 
-    /** A shorter poll could end before a shared wait has heard of a message that was confirmed before the poll. */
+    /** A shorter poll could end before a shared wait reports a message that was confirmed before the poll. */
     private static final int SHORT_WAIT_MS = 50;
 
-    /** After news that brought too little. Otherwise each publish would wake each such reader. */
+    /** The pause after new messages that were too few. Without it, each publish would wake each such reader. */
     private static final int LOOK_AGAIN_MS = 10;
 
-    /** How long an unavailable stream holds a poll back at least: the pause before a retry, and the retry. */
+    /** The minimum delay of a poll by an unavailable stream: the pause before a retry, and the retry. */
     private static final int UNAVAILABLE_MS = 2 * ReadScope.RETRY_MS;
 
     private final ReadScope scope;
@@ -38,7 +38,10 @@ final class PollWatch implements StreamWaits.Listener {
     private final long deadlineMs;
     private final LongConsumer held;
     private final Future<?> poll;
-    /** Dropped at the end, since timers and waits at other shards must not keep the messages of the poll in memory. */
+    /**
+     * The callback. It is dropped at the end, because timers and waits at other shards must not keep the poll's
+     * messages in memory.
+     */
     private Runnable done;
 
     private StreamWaits.@Nullable Waiter waiter;
@@ -114,12 +117,15 @@ final class PollWatch implements StreamWaits.Listener {
                     .map(each -> each.cursor(0, each.countedBytes()))
                     .toList();
             StreamRead look = new StreamRead(
-                    StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), scope.reader(), 0, 0, cursors);
+                    StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), scope.reader(), /* minBytes= */ 0, /* waitMs= */ 0, cursors);
             scope.ask(shard, look, parts -> answered(asked, ofShard, parts));
         });
     }
 
-    /** If no shard has answered, this node is the slow one. */
+    /**
+     * Stops waiting for the remaining shards. If no shard has responded, this node is the slow one, and the wait
+     * continues.
+     */
     private void endGrace(int asked, int shardCount) {
         if (asked != round || openCount < shardCount) {
             endLook(asked);

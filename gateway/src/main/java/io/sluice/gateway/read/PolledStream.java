@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One stream of a poll, and what is known of it. <em>Confined to:</em> one event loop. */
+/** One stream of a poll, with its latest known offsets and limit rules. <em>Confined to:</em> one event loop. */
 final class PolledStream {
-    /** So long before a rule's pause ends, its readers line up. Else the quickest would always win. */
+    /** Readers begin to queue this long before a rule's pause ends. Otherwise the quickest would always win. */
     private static final int LINE_UP_MS = 25;
 
     final From from;
     Part part = Part.UNAVAILABLE;
     List<RuleGate> rules = List.of();
-    /** How long a rule still holds it back. */
+    /** How much longer a limit rule delays this stream. */
     long pauseMs;
 
     private @Nullable QueueRef queue;
@@ -33,7 +33,7 @@ final class PolledStream {
         this.from = from;
     }
 
-    /** Returns whether it exists, and the client may read it. */
+    /** Looks the stream up. Returns whether it exists, and the client may read it. */
     boolean locate(ReadScope scope) {
         QueueRef found = scope.locate(from.stream());
         if (!scope.mayRead(from.stream())) {
@@ -54,7 +54,7 @@ final class PolledStream {
         pauseMs = throttle == null ? 0 : Math.max(1, throttle.waitMs());
     }
 
-    /** For how long its messages do not count as ready. */
+    /** Returns for how long the stream's messages do not count as ready. */
     long hiddenMs() {
         return Math.max(0, pauseMs - LINE_UP_MS);
     }
@@ -63,7 +63,7 @@ final class PolledStream {
         return Objects.requireNonNull(queue);
     }
 
-    /** The most that it counts towards the poll's minimum. */
+    /** Returns the maximum number of bytes that this stream contributes to the poll's minimum. */
     int countedBytes() {
         return refusal != null || hiddenMs() > 0 ? 0 : Math.max(1, from.maxBytes());
     }
@@ -91,7 +91,7 @@ final class PolledStream {
                 uncommitted);
     }
 
-    /** Returns where it waits for news: after the messages that it knows of. */
+    /** Returns the key under which to wait for new messages. Its offset follows the messages that are already known. */
     StreamWatch.Key watchKey(ReadScope scope) {
         return new StreamWatch.Key(
                 scope.tenantId(), scope.shared(), from.stream(), queue(), watchedOffset(), uncommitted);
@@ -123,7 +123,7 @@ final class PolledStream {
         return true;
     }
 
-    /** The stream as the next poll will probably find it, after that was delivered of it. */
+    /** Returns the state in which the next poll will probably find the stream, after this portion was delivered. */
     PolledStream after(@Nullable ReadPortion served) {
         if (served == null || served.count == 0) {
             return this;
@@ -154,7 +154,7 @@ final class PolledStream {
                 part.endOffset(),
                 part.offset(),
                 StreamRead.NO_TIME,
-                0,
+                /* storedBytes= */ 0,
                 part.stableOffset());
     }
 }

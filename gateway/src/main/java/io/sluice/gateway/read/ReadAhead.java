@@ -10,12 +10,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins the next read of a session that is behind, while its client works on the last answer. It does so only after a
- * poll that came promptly and went on where the one before ended, so few reads are wasted.
+ * Begins the next read of a session that is behind, while its client processes the last response. It does so only after
+ * a poll that arrived promptly and continued where the previous one ended, so few reads are wasted.
  *
- * <p><em>Invariants:</em> a session has at most one such read. It waits for no turn and no memory, and counts for
- * rates and usage only when a poll delivers it. That poll passes every check of a poll without one. <em>Confined
- * to:</em> one event loop.
+ * <p><em>Invariants:</em> a session has at most one such read. It never waits for the scheduler or for memory, and
+ * counts for rate limits and usage only when a poll delivers it. That poll passes the same checks as any other.
+ * <em>Confined to:</em> one event loop.
  */
 final class ReadAhead {
     /** A read that no poll has claimed by then is dropped. */
@@ -24,7 +24,7 @@ final class ReadAhead {
     private static final int PROMPT_MS = KEEP_MS / 2;
     private static final int MAX_STREAMS = 64;
 
-    /** Nobody waits for this read, and larger answers cost less for each message. */
+    /** No client waits for this read, and larger responses cost less for each message. */
     private static final int MAX_BYTES = 2 * ReadPlan.MAX_BYTES;
 
     private final ReadScope scope;
@@ -33,7 +33,7 @@ final class ReadAhead {
     private int readMaxBytes;
     private long readCount;
 
-    /** Of the poll that would follow the last one. It only decides whether a read is worth trying. */
+    /** The hash of the poll that is expected next. It only decides whether a read is worth trying. */
     private long expectedHash;
 
     private long expectedUntilMs = Long.MIN_VALUE;
@@ -44,7 +44,7 @@ final class ReadAhead {
         this.rotation = rotation;
     }
 
-    /** A poll begins. */
+    /** Records the start of a poll, and drops the read if it was made for another poll. */
     void polled(List<PolledStream> streams, Demand demand) {
         boolean prompt = scope.nowMs() <= expectedUntilMs;
         boolean expected = (prompt || read != null) && hash(streams, demand) == expectedHash;
@@ -55,7 +55,7 @@ final class ReadAhead {
         }
     }
 
-    /** Clients change the order of their streams. */
+    /** Returns a hash that ignores the order of the streams, because clients change it. */
     private static long hash(List<PolledStream> streams, Demand demand) {
         long hash = 31L * demand.minBytes() + demand.maxBytes();
         for (PolledStream stream : streams) {
@@ -87,7 +87,11 @@ final class ReadAhead {
         return stream != null && stream.queue().equals(portion.queue);
     }
 
-    /** A poll has delivered so many bytes. @param next its streams, as they are left */
+    /**
+     * Records that a poll has delivered this many bytes, and may begin the next read.
+     *
+     * @param next the poll's streams in their state after the delivery
+     */
     void delivered(List<PolledStream> next, Demand demand, long bytes) {
         if (next.stream().mapToLong(stream -> stream.part.unread().bytes()).sum() < bytes) {
             return;
@@ -124,7 +128,10 @@ final class ReadAhead {
         });
     }
 
-    /** As much again must stay free, for the answer that leaves now and for the tenant's other clients. */
+    /**
+     * Returns whether twice the plan's memory is free. The second half is for the response that is being sent, and for
+     * the tenant's other clients.
+     */
     private boolean hasRoomFor(ReadPlan plan) {
         long bytes = 2 * PageRead.COPIES * plan.maxBytes();
         BufferAccount memory = scope.peer().memory().unsent();

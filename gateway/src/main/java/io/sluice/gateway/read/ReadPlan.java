@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Divides what one poll may read among its streams. <em>Confined to:</em> one event loop. */
 final class ReadPlan {
-    /** Of a read that a poll waits for, and the size of a full turn. */
+    /** The limit for a read that a poll waits for. A read of this size has the full weight in the scheduler. */
     static final int MAX_BYTES = 1 << 20;
     /** A stream gets at least this, so a poll of very many streams serves only some of them. */
     private static final int MIN_SHARE_BYTES = 32 << 10;
-    /** One read takes so much of a rate: pauses stay short. */
+    /** One read takes at most a tenth of a second's rate, so that pauses stay short. */
     private static final int STEPS_PER_SECOND = 10;
 
-    /** In the order in which they are served. */
+    /** The cursors, in the order in which their streams are served. */
     final Map<PolledStream, Cursor> cursors = new LinkedHashMap<>();
 
     private long stepCount = Integer.MAX_VALUE;
@@ -29,7 +29,7 @@ final class ReadPlan {
     private long count;
     private long bytes;
 
-    /** @param ready streams with messages, in the order of their turns */
+    /** @param ready the streams that have messages, in the order in which they are to be served */
     ReadPlan(ReadScope scope, List<PolledStream> ready, long maxBytes) {
         TenantView tenant = scope.directory().tenant(scope.tenantId());
         if (tenant != null) {
@@ -55,7 +55,10 @@ final class ReadPlan {
         stepBytes = Math.max(1, Math.min(stepBytes, mostBytes));
     }
 
-    /** Equal shares keep partitions abreast, so the entries that they share are read once. */
+    /**
+     * Returns the share of each stream that has many messages. Equal shares keep partitions at the same position in the
+     * log, so entries that they share are read once.
+     */
     private static long share(List<PolledStream> ready, long mostBytes) {
         long[] wanted =
                 ready.stream().mapToLong(PolledStream::readyBytes).sorted().toArray();
@@ -85,12 +88,12 @@ final class ReadPlan {
         }
     }
 
-    /** The most that the shards send, about. */
+    /** Returns approximately the most that the shards will send. */
     long maxBytes() {
         return bytes;
     }
 
-    /** For {@link ReadScheduler}. */
+    /** Returns the read's weight in the {@link ReadScheduler}. */
     int weight() {
         return (int) Math.min(
                 4 * ReadScheduler.FULL,

@@ -13,14 +13,14 @@ final class ReadPortion {
     final From from;
     final QueueRef queue;
     final Cursor cursor;
-    /** Those that the sink has not seen yet. */
+    /** The pieces that have not been passed to the sink yet. */
     final ArrayDeque<Piece> pieces = new ArrayDeque<>(0);
-    /** Without its pieces. */
+    /** The shard's response, without its pieces. */
     Part part = Part.UNAVAILABLE;
 
     int count;
     int bytes;
-    /** Where the reader goes on. */
+    /** The offset at which the reader continues. */
     long nextOffset;
 
     ReadPortion(PolledStream stream, Cursor cursor) {

@@ -29,12 +29,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the reads of one session use. <em>Confined to:</em> the connection's event loop.
+ * The services and the identity that the reads of one session use. <em>Confined to:</em> the connection's event loop.
  *
- * @param origin packed, of the loop
- * @param reader tells the session from the others of its loop
- * @param delivered is told numbers of messages
- * @param shared the tenant whose streams are read, if that is not the one that pays; otherwise null
+ * @param origin the packed origin of the event loop
+ * @param reader distinguishes the session from the others of its event loop
+ * @param delivered receives the number of messages of each delivery
+ * @param shared the tenant whose streams are read, if that is not the one that is charged; otherwise null
  */
 public record ReadScope(
         LoopServices loop,
@@ -51,7 +51,7 @@ public record ReadScope(
         HeapCharge heap,
         LongConsumer delivered,
         @Nullable SharedSource shared) {
-    /** Before a shard is asked again that could not answer. */
+    /** The pause before a shard that could not respond is queried again. */
     static final int RETRY_MS = 100;
 
     long tenantId() {
@@ -84,7 +84,7 @@ public record ReadScope(
         }
     }
 
-    /** Where the queue is now, or null. */
+    /** Returns the queue's current shard and ids, or null if it does not exist. */
     @Nullable
     QueueRef locate(QueueAddress address) {
         TenantView tenant = directory.tenant(shared == null ? tenantId() : shared.ownerId());
@@ -95,7 +95,10 @@ public record ReadScope(
                 : new QueueRef(group.name(), address.queue(), group.shard(), group.groupId(), queue.queueId());
     }
 
-    /** Answers in a later task of the loop. If the shard fails, all parts are away. */
+    /**
+     * Sends a read to a shard, and passes the response on in a later task of the event loop. If the shard fails, all
+     * parts are unavailable.
+     */
     void ask(int shard, StreamRead read, Consumer<List<StreamPage.Part>> response) {
         Future<StreamPage> page = FormatFeature.KAFKA.isIn(directory.version())
                 ? send(shard, read)

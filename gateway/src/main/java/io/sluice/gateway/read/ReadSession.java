@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** The reads by offset of one session. <em>Confined to:</em> the connection's event loop. */
+/** The {@link StreamReader} of one session. <em>Confined to:</em> the connection's event loop. */
 public final class ReadSession implements StreamReader {
-    /** For each stream of an open request, with what its protocol keeps. */
+    /** The heap for each stream of an open request, including what its protocol stores. */
     private static final int STREAM_HEAP_BYTES = 400;
 
-    /** For each concurrent poll, beside its stream. */
+    /** The heap for each concurrent poll, in addition to its stream. */
     private static final int POLL_HEAP_BYTES = 1_200;
 
     private final ReadScope scope;
@@ -58,7 +58,7 @@ public final class ReadSession implements StreamReader {
     @Override
     public Future<Void> awaitCreation(QueueAddress stream, int waitMs) {
         Promise<Void> result = Promise.promise();
-        StreamWatch.Key key = new StreamWatch.Key(scope.tenantId(), scope.shared(), stream, null, 0, false);
+        StreamWatch.Key key = new StreamWatch.Key(scope.tenantId(), scope.shared(), stream, null, /* offset= */ 0, /* uncommitted= */ false);
         StreamWaits.Waiter waiter =
                 scope.waits().await(scope, List.of(key), scope.nowMs() + waitMs, woken -> result.tryComplete());
         return track(result, 1).onComplete(done -> waiter.cancel());
@@ -99,14 +99,14 @@ public final class ReadSession implements StreamReader {
         });
     }
 
-    /** Fails what is open. */
+    /** Fails all open requests. */
     public void end() {
         ended = true;
         ahead.drop();
         List.copyOf(open).forEach(request -> request.tryFail(noSession()));
     }
 
-    /** For a connection without a session. */
+    /** Returns a reader for a connection without a session, which fails each request. */
     public static StreamReader ended() {
         return new StreamReader() {
             @Override

@@ -20,12 +20,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One poll: watches its streams, waits for its turn and for memory, reads, and counts what it delivers.
+ * One poll. It watches its streams, waits for the tenant's {@code ReadScheduler} and for memory, reads, and counts the
+ * messages that it delivers.
  *
  * <p><em>Confined to:</em> one event loop.
  */
 final class StreamPoll implements PageRead.Listener {
-    /** A poll that has found messages waits at least so long for its turn, or it would never reach the front. */
+    /** A poll that has found messages waits at least this long for the scheduler, or it would never reach the front. */
     private static final int TURN_WAIT_MS = 500;
     /** An empty poll that ends sooner costs an operation. */
     private static final int FREE_AFTER_MS = 50;
@@ -51,7 +52,7 @@ final class StreamPoll implements PageRead.Listener {
     private long beganMs;
     private long turnDeadlineMs;
     private @Nullable PageRead read;
-    /** Whether the read began before this poll, whose look is then the newer. */
+    /** Whether the read began before this poll. The poll's own view of the offsets is then the newer one. */
     private boolean wasAhead;
 
     /** @param held see {@link io.sluice.gateway.spi.StreamReader#whenHeld} */
@@ -88,7 +89,7 @@ final class StreamPoll implements PageRead.Listener {
         awaitTurn();
     }
 
-    /** Repeated until the read begins or the poll ends. */
+    /** Waits for the scheduler. It is called repeatedly until the read begins or the poll ends. */
     private void awaitTurn() {
         if (scope.flow().deliverThrottle.paused()) {
             demand.held.accept(scope.flow().deliverThrottle.waitMs());
@@ -129,14 +130,15 @@ final class StreamPoll implements PageRead.Listener {
         }
     }
 
-    /** Null without memory. */
+    /** Begins a read, or returns null if there is no memory for it. */
     private @Nullable PageRead beginRead(List<PolledStream> ready) {
         ReadPlan plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes, ReadPlan.MAX_BYTES));
         long bytes = PageRead.COPIES * plan.maxBytes();
         if (memory.lacksCapacityFor(bytes)) {
             plan = new ReadPlan(scope, ready, Math.min(demand.maxBytes, SCARCE_BYTES));
         }
-        // One copy is enough to be admitted: the budget is sure to hold the largest message only once.
+        // The memory for one copy is enough to be admitted, because the budget is only sure to fit the largest message
+        // once.
         if (memory.mustDrainFor(plan.maxBytes()) || !memory.take(plan.maxBytes())) {
             demand.held.accept(MEMORY_WAIT_MS);
             return null;
@@ -162,7 +164,7 @@ final class StreamPoll implements PageRead.Listener {
         streams.forEach(stream -> byFrom.put(stream.from, stream));
         done.portions.forEach(portion -> count(Objects.requireNonNull(byFrom.get(portion.from)), portion));
         if (bytes == 0) {
-            // Clients ask again at once, also if the messages still cannot be read.
+            // Delay the empty response, because clients poll again at once, even if the messages still cannot be read.
             release();
             scope.loop().timers().after(ReadScope.RETRY_MS, () -> finish(0));
             return;
@@ -174,7 +176,7 @@ final class StreamPoll implements PageRead.Listener {
         }
     }
 
-    /** Whether the look of this poll has found another first message than the read before it. */
+    /** Returns whether this poll has found another first message than the read that began before it. */
     private static boolean isStale(PolledStream stream, @Nullable ReadPortion portion) {
         return portion != null && portion.count > 0 && portion.part.offset() != stream.part.offset();
     }
@@ -199,7 +201,7 @@ final class StreamPoll implements PageRead.Listener {
         }
     }
 
-    /** The answer is empty, and the client asks again. */
+    /** Responds without messages, so that the client polls again. */
     @Override
     public void lackedRoom() {
         release();
@@ -215,7 +217,7 @@ final class StreamPoll implements PageRead.Listener {
         return streams.stream().map(PolledStream::place).toList();
     }
 
-    /** Without messages. */
+    /** Completes the poll without messages. */
     private void finish(int throttleMs) {
         ahead.drop();
         Runnable response = () -> result.tryComplete(new Polled(places(), throttleMs, null));

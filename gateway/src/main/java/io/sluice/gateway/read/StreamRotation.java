@@ -19,7 +19,7 @@ final class StreamRotation {
     private static final int MAX_STREAMS = 16_384;
     private static final int STREAM_HEAP_BYTES = 100;
 
-    /** By queue id, the oldest first. */
+    /** The ticket with which each stream was last served, by queue id, the oldest first. */
     private final Map<Long, Long> servedAt = new LinkedHashMap<>();
 
     private final HeapCharge heap;
@@ -32,12 +32,12 @@ final class StreamRotation {
         this.ticket = turns.ticket();
     }
 
-    /** The session's place among the readers of its tenant. */
+    /** Returns the session's ticket among the readers of its tenant. */
     long ticket() {
         return ticket;
     }
 
-    /** Those that have messages, in a list that the caller may change. */
+    /** Returns the streams that have messages, in the order in which to serve them. The caller may modify the list. */
     List<PolledStream> order(List<PolledStream> streams) {
         return streams.stream()
                 .filter(PolledStream::hasMessages)

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * waiters, so a client's next poll can still join it. <em>Confined to:</em> the event loop.
  */
 public final class StreamWaits {
-    /** A new waiter repeats a request that is so late, since its shard may have another leader by now. */
+    /** A new waiter repeats a request whose response is this late, because its shard may have another leader by now. */
     private static final int OVERDUE_MS = 250;
 
-    /** Of a watch with its key, its entries and its last response. A waiter is charged with its poll. */
+    /** The heap of a watch with its key, its entries and its last response. A waiter is charged with its poll. */
     private static final int WATCH_HEAP_BYTES = 400;
 
     private final Timers timers;
@@ -100,7 +100,7 @@ public final class StreamWaits {
         this.heap = heap;
     }
 
-    /** Waits until one of the streams has news, or until {@code dueMs}. The listener is called in a later task. */
+    /** Waits until one of the streams changes, or until {@code dueMs}. The listener is called in a later task. */
     Waiter await(ReadScope scope, List<StreamWatch.Key> keys, long dueMs, Listener listener) {
         Waiter waiter = new Waiter(scope, keys.size(), dueMs, listener);
         long nowMs = timers.nowMs();
@@ -128,7 +128,11 @@ public final class StreamWaits {
         return new StreamWatch(key);
     }
 
-    /** @param asked of one shard, each with a waiter */
+    /**
+     * Sends one request for these watches.
+     *
+     * @param asked watches of the same shard, each of which has a waiter
+     */
     private void look(List<StreamWatch> asked, int waitMs) {
         long number = ++lastNumber;
         asked.forEach(watch -> watch.lookNumber = number);
@@ -144,7 +148,7 @@ public final class StreamWaits {
                 asked.stream().map(StreamWatch::cursor).toList();
         scope.ask(
                 queue.shard(),
-                new StreamRead(StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), number, 1, waitMs, cursors),
+                new StreamRead(StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), number, /* minBytes= */ 1, waitMs, cursors),
                 parts -> looked(asked, number, parts));
     }
 
@@ -177,7 +181,10 @@ public final class StreamWaits {
         renew(idle, StreamRead.MAX_WAIT_MS);
     }
 
-    /** Asks again for the watches that still have waiters, unless the directory has news of their streams. */
+    /**
+     * Repeats the request for the watches that still have waiters, and ends those whose streams were created, deleted
+     * or moved.
+     */
     private void renew(List<StreamWatch> answered, int waitMs) {
         List<StreamWatch> needed = new ArrayList<>();
         for (StreamWatch watch : answered) {

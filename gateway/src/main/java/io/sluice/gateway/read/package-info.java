@@ -1,4 +1,4 @@
-/** Reads of streams by offset, for clients that keep their own places. */
+/** Reads of streams by offset, for clients that track their own offsets. */
 @NullMarked
 package io.sluice.gateway.read;
 

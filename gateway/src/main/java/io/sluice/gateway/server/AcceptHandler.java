@@ -37,9 +37,9 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private final Predicate<Channel> drops;
 
     /**
-     * @param newClients serves a client at first
-     * @param handler makes what it is served by
-     * @param drops whether a socket is closed at once, since it was reset or by {@link StormFilter}
+     * @param newClients the event loop that serves a client until it is set up
+     * @param handler creates the first handler of a client's channel
+     * @param drops tests whether to close a socket at once, because it was reset or the {@link StormFilter} rejects it
      */
     AcceptHandler(
             SocketLimits limits,
@@ -65,7 +65,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel client = (Channel) accepted;
         if (drops.test(client)) {
-            // A storm of them would keep the others waiting, since what they sent would still be read.
+            // Many such sockets would delay the others, because their input would still be read.
             client.unsafe().closeForcibly();
             return;
         }
@@ -83,7 +83,7 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
             }
         });
         if (limits.isOverfull() && context.channel().config().isAutoRead()) {
-            // Further ones wait in the operating system.
+            // Further sockets wait in the operating system's backlog.
             context.channel().config().setAutoRead(false);
             resumeSoon(context);
         }

@@ -18,7 +18,10 @@ final class BridgeGreeting {
         return bytes.readableBytes() > Integer.BYTES && bytes.getByte(0) == 0 && bytes.getByte(Integer.BYTES) == '{';
     }
 
-    /** A guess, since nothing is parsed. It may choose the client's line, and must not refuse the client. */
+    /**
+     * Returns the API key, or null. It is a guess, because nothing is parsed. So it may choose the client's setup
+     * queue, but must not refuse the client.
+     */
     static Credential.@Nullable Key keyIn(ByteBuf bytes) {
         int length = Math.min(bytes.readableBytes(), FirstRequest.KEY_LOGIN_BYTES);
         Matcher header = HEADER.matcher(bytes.toString(0, length, ISO_8859_1));

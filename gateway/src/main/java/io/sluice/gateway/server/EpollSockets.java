@@ -7,12 +7,12 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What only Linux can do with sockets. Not to be touched where Netty's classes for it may be missing. */
+/** Socket operations that only Linux supports. Do not load this class where Netty's epoll classes may be missing. */
 final class EpollSockets {
     /**
-     * Linux keeps a socket to itself until its client has sent something, or for so many seconds. Clients speak first
-     * in all protocols, so those that stay silent cost the node nothing for that time, and don't stand in the line of
-     * those that wait to be accepted.
+     * Linux does not report a new socket until its client has sent something, or for this many seconds. Clients send
+     * first in all protocols. So silent clients cost the node nothing during that time, and do not delay the accepting
+     * of others.
      */
     private static final int SILENT_SECONDS = 5;
 

@@ -24,13 +24,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a new socket until its first request is complete: a frame, the head of an HTTP request, or the start of a TLS
- * handshake. Only then an event loop that serves sessions takes it over, and Vert.x sets the connection up.
+ * Buffers the input of a new socket until its first request is complete: a frame, the head of an HTTP request, or the
+ * start of a TLS handshake. Only then does an event loop that serves sessions take the socket over, and Vert.x set the
+ * connection up.
  *
- * <p>A connection of Vert.x takes 14 kB of heap, this handler 2 kB and what was received. So clients that connect and
- * send nothing cannot fill the heap.
+ * <p>A connection of Vert.x uses 14 kB of heap, while this handler uses 2 kB and the received bytes. So clients that
+ * connect and send nothing cannot fill the heap.
  *
- * <p><em>Confined to:</em> the channel's event loop: that of new clients, then the one that takes it over.
+ * <p><em>Confined to:</em> the channel's event loop, which is first that of new clients, and then the one that takes it
+ * over.
  */
 final class FirstRequest extends ChannelInboundHandlerAdapter {
     /** What was read from a socket before it had an event loop. */
@@ -43,7 +45,10 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     private static final int LENGTH_BYTES = 4;
 
-    /** Of all clients that have hung up and wait for their turn. Nobody is charged for them yet. */
+    /**
+     * The limit for the input of all clients that have hung up and still wait for their setup. No tenant is charged for
+     * it yet.
+     */
     private static final int MAX_KEPT_BYTES = 8 << 20;
 
     private final Directory directory;
@@ -52,7 +57,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     private final Consumer<Channel> eventLoops;
     private ByteBuf gathered = Unpooled.EMPTY_BUFFER;
     private State state = State.GATHERING;
-    /** Has it leave its queue early. */
+    /** Removes this client from its setup queue. */
     private Runnable giveUp = () -> {};
 
     private boolean hungUp;
@@ -60,19 +65,19 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
 
     private enum State {
         GATHERING,
-        /** For its turn. */
+        /** Waiting in a setup queue. */
         WAITING,
-        /** On its way from one event loop to the other. */
+        /** Moving from one event loop to the other. */
         LEAVING,
-        /** Is being set up. */
+        /** Being set up by Vert.x. */
         ENTERING,
         PASSED
     }
 
     /**
-     * @param members for clients that show a key, by tenant
-     * @param strangers for all others, by network
-     * @param eventLoops registers a channel that is registered nowhere with one of them, to be set up
+     * @param members the setup queue for clients that present an API key, by tenant
+     * @param strangers the setup queue for all other clients, by network
+     * @param eventLoops registers an unregistered channel with an event loop that serves sessions
      */
     FirstRequest(Directory directory, SetupQueue members, SetupQueue strangers, Consumer<Channel> eventLoops) {
         this.directory = directory;
@@ -133,7 +138,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         queue.add(owner, setup);
     }
 
-    /** The key that a client shows, if its first bytes are a whole CONNECT. */
+    /** Returns the client's API key if its first bytes are a whole CONNECT, and otherwise null. */
     static Credential.@Nullable Key keyIn(ByteBuf bytes) {
         if (bytes.getByte(0) == MqttGreeting.FIRST_BYTE) {
             return MqttGreeting.keyIn(bytes);
@@ -141,7 +146,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         return bytes.getByte(0) == 0 ? BinaryGreeting.keyIn(bytes) : null;
     }
 
-    /** The client has its turn. */
+    /** Moves the channel to an event loop that serves sessions, because its setup queue has admitted it. */
     private void leave(Channel channel, SetupQueue queue) {
         AcceptedSocket.of(channel).setsUp();
         state = State.LEAVING;
@@ -149,7 +154,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         channel.deregister().addListener(done -> {
             long beganNs = System.nanoTime();
             eventLoops.accept(channel);
-            // Behind the setup, if there is one still, and after the loop has read from its clients again.
+            // Report the end after any remaining setup, and after that event loop has read from its clients again.
             EventExecutor loop = channel.eventLoop();
             Runnable finish = () -> {
                 long turnNs = System.nanoTime() - beganNs;
@@ -161,7 +166,10 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** With an event loop, Vert.x sets the connection up in here, and has the event told once more when it has. */
+    /**
+     * On the new event loop, Vert.x sets the connection up during this call, and fires the event again when it has
+     * finished.
+     */
     @Override
     public void channelRegistered(ChannelHandlerContext context) {
         long beganNs = System.nanoTime();
@@ -192,8 +200,8 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * A client that began with a frame learns why the connection ends. Others may speak any protocol, and learn
-     * nothing.
+     * Sends an error frame on a timeout if the client began with a frame of the binary protocol. Other clients get no
+     * error, because their protocol is unknown.
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {

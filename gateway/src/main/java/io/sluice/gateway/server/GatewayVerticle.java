@@ -58,9 +58,9 @@ public final class GatewayVerticle extends VerticleBase {
     private @Nullable LoopLinks links;
 
     /**
-     * @param index of the loop on this node
-     * @param newClients sees each client's socket first
-     * @param routes everything on the HTTP port that no protocol wants
+     * @param index the index of the event loop on this node
+     * @param newClients handles each client's socket first
+     * @param routes serves the requests on the HTTP port that no protocol accepts
      */
     public GatewayVerticle(
             NodeServices node, int index, NewClients newClients, HttpRoutes routes, List<GatewayProtocol> protocols) {
@@ -127,7 +127,10 @@ public final class GatewayVerticle extends VerticleBase {
         return port == 0 ? -1 - number : port;
     }
 
-    /** A client that pipelines requests and reads no answers must not make the node hold all of them. */
+    /**
+     * Serves a request once the socket is writable. Otherwise the node would buffer all responses to a client that
+     * pipelines requests and does not read.
+     */
     private void serveWhenWritable(HttpServerRequest request, LoopContext own, Protocols open) {
         Channel channel = VertxSockets.channel(request.connection());
         if (channel.isWritable()) {
@@ -182,7 +185,7 @@ public final class GatewayVerticle extends VerticleBase {
         Guard.serve(wire, () -> protocol.accept(wire));
     }
 
-    /** A TCP port by its name or that of its protocol; 0 before the start, or if there is none. */
+    /** Returns a TCP port by its name or that of its protocol; 0 before the start, or if there is none. */
     public int tcpPort(String name) {
         return tcp.stream()
                 .filter(each -> each.port.name().equals(name))
@@ -209,7 +212,7 @@ public final class GatewayVerticle extends VerticleBase {
         return Future.all(updates);
     }
 
-    /** Any thread. */
+    /** Applies a change of a tenant to this verticle's sessions and links. Any thread may call it. */
     public void changed(TenantChange change) {
         run(own -> {
             own.changed(change);
@@ -236,9 +239,9 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /**
-     * Asks clients to go and takes no new ones, nor further HTTP connections; any thread.
+     * Asks the clients to disconnect, and accepts no new clients or HTTP connections. Any thread may call it.
      *
-     * @param maxMs after which connections that are left are closed
+     * @param maxMs the time after which the remaining connections are closed
      */
     public Future<Void> drain(Dismissal reason, long maxMs) {
         return run(own -> own.drain(reason)).map(announced -> {
@@ -251,12 +254,12 @@ public final class GatewayVerticle extends VerticleBase {
         });
     }
 
-    /** Any thread. */
+    /** Starts or ends the redirection of clients to other nodes. Any thread may call it. */
     public void divert(Consumer<ClientRedirect> change) {
         run(own -> change.accept(own.redirect()));
     }
 
-    /** Connections of this loop; any thread. */
+    /** Returns the number of this verticle's connections. Any thread may call it. */
     public Future<Integer> connectionCount() {
         return ask(LoopContext::connectionCount);
     }

@@ -6,8 +6,8 @@ import io.netty.channel.Channel;
 import java.util.function.Consumer;
 
 /**
- * Gives a client that is on no event loop to one of its listener's, as Netty does with those that it accepts: there
- * Vert.x sets the connection up.
+ * Registers a client's unregistered channel with one of its listener's event loops, as Netty does for an accepted
+ * channel. Vert.x then sets the connection up there.
  */
 record Handover(ServerBootstrap listener) implements Consumer<Channel> {
     @Override

@@ -20,10 +20,11 @@ final class HeaderChoice {
     private HeaderChoice() {}
 
     /**
-     * A client that sends fewer bytes is closed by the deadline of its socket. On the main port it gets the
-     * answer of the binary protocol: at once for a wrong length, or else at that deadline.
+     * Reads the client's first bytes, and chooses its protocol. A client that sends too few is closed at its socket's
+     * deadline. On the main port it gets the binary protocol's error: at once for a wrong length, and otherwise at that
+     * deadline.
      *
-     * @param chosen takes the protocol, and all bytes that were read; it replaces the socket's handlers
+     * @param chosen receives the protocol and all bytes that were read; it must replace the socket's handlers
      */
     static void choose(NetSocket socket, List<Protocols.Tcp> sharing, BiConsumer<LoopProtocol, ByteBuf> chosen) {
         if (sharing.size() == 1) {
@@ -32,7 +33,7 @@ final class HeaderChoice {
         }
         int headerBytes =
                 sharing.stream().mapToInt(Protocols.Tcp::headerBytes).max().orElseThrow();
-        // Memory of the garbage collector: a client that leaves early needs no release.
+        // The buffer is unpooled, so it needs no release if the client leaves early.
         ByteBuf gathered = Unpooled.buffer(Long.BYTES);
         boolean binary = sharing.get(0).endpoint().name().equals(BinaryProtocol.NAME);
         ChannelPipeline pipeline = VertxSockets.handlerContext(socket).pipeline();

@@ -33,7 +33,7 @@ final class MqttGreeting {
         return (first & 0x7F) | (second & 0x7F) << 7 | third << 14;
     }
 
-    /** Null if the packet has none, or ends before them. */
+    /** Returns the user name and password as a credential, or null if the packet has none or ends before them. */
     static Credential.@Nullable Key keyIn(ByteBuf bytes) {
         try {
             ByteBuf whole = bytes.duplicate().skipBytes(1);

@@ -13,15 +13,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of all listeners from accept on, until an event loop that serves sessions has set up their connections.
- * Until then they are on an event loop of their own: a storm of them takes no time from sessions, nor from accepting.
+ * Handles the clients of all listeners from their accept until an event loop that serves sessions has set up their
+ * connections. Meanwhile they are on a separate event loop, so that a storm of connections takes no time from sessions
+ * or from accepting.
  *
  * <p>Safe for any thread.
  */
 public final class NewClients implements AutoCloseable {
-    /** Connections that an event loop has to set up at a time: each takes milliseconds on a busy machine. */
+    /**
+     * How many clients with a valid API key an event loop sets up at a time. Each takes milliseconds on a busy machine.
+     */
     private static final int MEMBERS_PER_LOOP = 2;
-    /** The same for clients that showed no key, or a wrong one. */
+    /** The same limit for clients that presented no API key, or a wrong one. */
     private static final int STRANGERS_PER_LOOP = 1;
 
     private final SocketLimits limits;
@@ -49,9 +52,9 @@ public final class NewClients implements AutoCloseable {
     }
 
     /**
-     * Takes the sockets of a listener before Vert.x does.
+     * Intercepts the sockets of a listener before Vert.x gets them.
      *
-     * @param loops makes an event loop that can serve them
+     * @param loops creates an event loop that can serve them
      * @param epoll whether they are sockets of Netty's transport for Linux
      */
     public synchronized void observe(
@@ -80,7 +83,7 @@ public final class NewClients implements AutoCloseable {
         return thread;
     }
 
-    /** Closes those that are left. */
+    /** Stops the event loop of new clients, which closes their sockets. */
     @Override
     public synchronized void close() {
         if (place != null) {

@@ -25,7 +25,11 @@ final class Protocols {
     private final List<WebSocket> webSockets = new ArrayList<>();
     private final List<Http> http = new ArrayList<>();
 
-    /** @param headerBytes of a client that tell whether it is of this protocol */
+    /**
+     * A protocol at a TCP port.
+     *
+     * @param headerBytes how many of a client's first bytes identify this protocol
+     */
     record Tcp(Endpoint.NamedPort endpoint, LoopProtocol protocol, int headerBytes) {}
 
     record WebSocket(Endpoint.WebSocket endpoint, LoopProtocol protocol) {}
@@ -43,7 +47,7 @@ final class Protocols {
 
     private void add(String name, Endpoint endpoint, LoopProtocol protocol) {
         if (endpoint instanceof Endpoint.Tcp port) {
-            // As the first of its port, it gets the clients that no other protocol wants.
+            // As the first protocol of its port, it gets the clients that match no other.
             listen(new Tcp(new Endpoint.NamedPort(name, port.port(), tls, header -> false), protocol, 0));
         } else if (endpoint instanceof Endpoint.BesideBinary beside) {
             LongPredicate fifth = header -> (header >>> 24 & 0xFF) == beside.fifthByte();
@@ -77,7 +81,7 @@ final class Protocols {
                 .toList();
     }
 
-    /** The one that a WebSocket was opened with; null where the client offered none of ours. */
+    /** Returns the protocol for a WebSocket's path and subprotocol, or null if there is none. */
     @Nullable
     WebSocket webSocket(String path, @Nullable String subprotocol) {
         for (WebSocket known : webSockets) {
@@ -89,7 +93,7 @@ final class Protocols {
         return null;
     }
 
-    /** The HTTP status that refuses a WebSocket, or 0. */
+    /** Returns the HTTP status with which to refuse a WebSocket, or 0 to accept it. */
     int refuse(ServerWebSocketHandshake handshake) {
         boolean pathKnown = false;
         // Netty chooses from the first such header only, and would also speak drafts with another framing.
@@ -107,7 +111,7 @@ final class Protocols {
         return pathKnown ? 400 : 404;
     }
 
-    /** The one that a request is for; null if it is for none. */
+    /** Returns the protocol that accepts the request, or null. */
     @Nullable
     Http http(HttpServerRequest request) {
         for (Http each : http) {

@@ -26,9 +26,9 @@ final class RequestBody {
     private static final int TOO_LARGE = 413;
     private static final int FAILED = 500;
     private static final int OVERLOADED = 503;
-    /** Each socket has room for this much, as for the head of a request. */
+    /** Each socket may buffer this much without being charged, as for the head of a request. */
     private static final int FREE_BYTES = 16 * 1024;
-    /** For the client to read why, before its unread bytes reset the connection. */
+    /** The time for the client to read the error, before its unread bytes reset the connection. */
     private static final int LINGER_MS = 300;
 
     private final HttpServerRequest request;
@@ -40,7 +40,7 @@ final class RequestBody {
     private final Buffer gathered = Buffer.buffer();
     private boolean done;
 
-    /** @param slowMs most time for a body while others wait for memory */
+    /** @param slowMs the time limit for receiving a body while other clients wait for memory */
     RequestBody(HttpServerRequest request, int maxBytes, ConnectionMemory memory, Timers timers, int slowMs) {
         this.request = request;
         this.maxBytes = maxBytes;
@@ -52,7 +52,7 @@ final class RequestBody {
         memory.join(Long.MIN_VALUE | ClientNetwork.of(request.remoteAddress().hostAddress()), 1);
     }
 
-    /** 0 where it is not told. */
+    /** Returns the request's content length, or 0 if it states none. */
     private static long announced(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         try {
@@ -70,7 +70,7 @@ final class RequestBody {
         }
     }
 
-    /** Hands the request over, if the protocol wants it by its head. */
+    /** Offers the request's head to the protocol, and reads the body if the protocol accepts it. */
     void read(LoopProtocol protocol) {
         if (announcedBytes > maxBytes) {
             refuse(TOO_LARGE);
@@ -106,14 +106,18 @@ final class RequestBody {
         }
     }
 
-    /** A body that is here is served now. A small one would else wait for large ones from the same address. */
+    /**
+     * Returns whether the body must be charged. A complete or small body need not, because it would otherwise wait for
+     * large ones from the same address.
+     */
     private boolean needsRoom(int bytes) {
         return bytes != announcedBytes && Math.max(bytes, announcedBytes) > FREE_BYTES;
     }
 
     private void finish(RequestReceiver receiver) {
         if (!done) {
-            // The request may wait long for its answer. Its handlers would keep the body, which is charged no more.
+            // The request may wait long for its response. Its handlers would retain the body, which is no longer
+            // charged.
             request.handler(null).endHandler(null).exceptionHandler(null);
             serve(() -> {
                 receiver.end(gathered);
@@ -123,7 +127,7 @@ final class RequestBody {
         }
     }
 
-    /** A bug in a protocol costs the client this request and its connection. */
+    /** Runs a protocol's code. An exception fails only this request and its connection. */
     private @Nullable RequestReceiver serve(Supplier<@Nullable RequestReceiver> task) {
         try {
             return task.get();
@@ -136,7 +140,7 @@ final class RequestBody {
         }
     }
 
-    /** Answers, and reads no more of this connection. */
+    /** Responds with the status, and closes the connection without reading more. */
     private void refuse(int status) {
         end();
         request.pause();

@@ -4,13 +4,13 @@ import io.sluice.gateway.scheduling.RoundRobinTasks;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * New clients whose first request is complete, until an event loop sets up their connections. They wait in a line for
- * each owner, and the lines take turns. So nobody, however many clients he has, keeps the next one waiting for more
- * than one of them.
+ * Queues the new clients whose first request is complete, until an event loop sets up their connections. Each owner,
+ * which is a tenant or a network, has its own FIFO line, and the lines are served in rotation. So an owner with many
+ * clients delays another owner by at most one of them.
  *
- * <p>The event loops get only few at a time, so that a burst does not delay the clients that they serve. A busy loop
- * takes long to come back for the next ones, so it gets more at a time, until they take a third of its time.
- * That is for the clients of a failed node, which come once. A storm that lasts uses up the allowance for it.
+ * <p>The event loops get only a few clients at a time, so that a burst does not delay their sessions. A busy event loop
+ * takes long to ask for the next ones, so it gets more at a time, until setups take a third of its time. That helps the
+ * clients of a failed node, which arrive once. A lasting storm uses up the <em>allowance</em> for these extra setups.
  *
  * <p><em>Confined to:</em> the event loop of new clients.
  */
@@ -46,16 +46,16 @@ final class SetupQueue {
     }
 
     /**
-     * Has a client set up, at once or when it has its turn.
+     * Runs a client's setup, at once or when its line is served.
      *
-     * @param setup has to be followed by {@link #finished}
+     * @param setup must be followed by {@link #finished}
      */
     void add(long owner, Runnable setup) {
         waiting.add(owner, setup);
         start();
     }
 
-    /** The client left, and takes no turn from others. */
+    /** Removes a client that has disconnected. */
     void remove(long owner, Runnable setup) {
         waiting.remove(owner, setup);
     }
@@ -65,11 +65,11 @@ final class SetupQueue {
     }
 
     /**
-     * An event loop is through with a client: the next one has its turn.
+     * Records that an event loop has set up a client, and starts the next setups.
      *
-     * @param setupNs that the event loop worked for this client
-     * @param turnNs from the client's turn until the event loop was through with it
-     * @param nowNs of a clock that never jumps
+     * @param setupNs how long the event loop worked for this client
+     * @param turnNs the time from the start of the client's setup until the event loop had finished it
+     * @param nowNs the monotonic time
      */
     void finished(long setupNs, long turnNs, long nowNs) {
         underWay--;

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
 
 /**
- * In a storm of connections, finds the accepted sockets that show a wrong key. They are closed at once: thousands of
- * them on an event loop would make clients with a right key wait for seconds.
+ * During a storm of connections, finds the accepted sockets that present a wrong API key. They are closed at once,
+ * because thousands of them on an event loop would delay clients with a valid key for seconds.
  *
  * <p><em>Confined to:</em> the event loop that accepts.
  */
@@ -42,7 +42,7 @@ final class StormFilter {
         this.refused = refused;
     }
 
-    /** Whether to close the socket. If not, {@link FirstRequest} finds what was read from it. */
+    /** Returns whether to close the socket. If not, the bytes that were read are left for {@link FirstRequest}. */
     boolean drops(Channel client) {
 
         long now = Math.floorDiv(nowNs.getAsLong(), SECOND_NS);

@@ -182,7 +182,7 @@ public final class ProducerLog {
                 messages,
                 transaction,
                 publish.stamp(),
-                0,
+                /* keyedDigest= */ 0,
                 publish.link());
         ShardCommand command = shards.command(opened.route, opened.sender, payload);
         command = partitionZeroOnly ? command.forPartitionZero() : command;

@@ -47,7 +47,7 @@ public record BufferedPublish(
 
     /** Creates a publish of one message, without a sequence number or receipts. */
     public static BufferedPublish of(@Nullable Object id, Publish.Section target, int flags, ByteBuffer message) {
-        return new BufferedPublish(id, target, 0, flags, List.of(), message, null);
+        return new BufferedPublish(id, target, /* sequence= */ 0, flags, List.of(), message, null);
     }
 
     /**
@@ -60,7 +60,7 @@ public record BufferedPublish(
             List<byte[]> receipts,
             List<TagSettlement> settlements) {
         return new BufferedPublish(
-                id, to(""), 0, 0, receipts, messagesOf(publishes), new Parts(sectionsOf(publishes), settlements));
+                id, to(""), /* sequence= */ 0, /* flags= */ 0, receipts, messagesOf(publishes), new Parts(sectionsOf(publishes), settlements));
     }
 
     /** Returns the sections for these publishes. Adjacent publishes with the same target share a section. */

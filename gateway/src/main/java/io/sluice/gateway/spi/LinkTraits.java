@@ -52,7 +52,7 @@ public record LinkTraits(
     }
 
     public static LinkTraits of(String protocol, Trait... traits) {
-        return new LinkTraits(protocol, Set.of(traits), 1, 1, 0, 0, 0);
+        return new LinkTraits(protocol, Set.of(traits), /* loginSteps= */ 1, /* usualPrefetch= */ 1, /* connectionBytes= */ 0, /* consumerBytes= */ 0, /* receiveBytes= */ 0);
     }
 
     public LinkTraits withHeap(int connection, int consumer, int receive) {

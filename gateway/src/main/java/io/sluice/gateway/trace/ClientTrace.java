@@ -36,7 +36,9 @@ public final class ClientTrace {
         return new TraceStep(kind, queue, deliveryCount, protocol, by, detail);
     }
 
-    /** A pull receive gets these messages. Returns the notes for the receipts of those that are followed, by tag. */
+    /**
+     * Records that a pull receive gets these messages. Returns the notes for the receipts of the traced ones, by tag.
+     */
     public Map<Long, byte[]> pulled(QueueRef queue, ShardEvent.Delivered run) {
         TenantTrace own = tenant;
         if (own == null) {
@@ -68,7 +70,9 @@ public final class ClientTrace {
         return new TraceHistory.Entry(nowUs, mark, step);
     }
 
-    /** The client settles a receipt now. Run the result once the shard has applied that. */
+    /**
+     * Records that the client settles a receipt now. Run the returned task once the shard has applied the settlement.
+     */
     public Runnable settling(byte @Nullable [] note, String group, String queue, SettleReceipts.Action action) {
         TenantTrace own = tenant;
         if (note == null || own == null || action == SettleReceipts.Action.KEEP) {
@@ -81,7 +85,11 @@ public final class ClientTrace {
         };
     }
 
-    /** @param queue its name is not known here if it is a local one */
+    /**
+     * Restores the delivery from a receipt's note.
+     *
+     * @param queue the queue's name, which is unknown here for a temporary queue
+     */
     TraceHistory.Entry delivery(TenantTrace own, byte[] note, String group, String queue) {
         ByteBuffer in = ByteBuffer.wrap(note);
         long timeUs = in.getLong();

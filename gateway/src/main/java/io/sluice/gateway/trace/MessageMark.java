@@ -13,10 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tracing keeps of a message.
+ * The data by which tracing identifies a message.
  *
- * @param id for people: cut to a bounded length, and empty if the mark came from a receipt; so is {@code key}
- * @param parent trace id and span id of its {@code traceparent} in hex, or empty
+ * @param id the message id for people to read: shortened, and empty if the mark came from a receipt
+ * @param key the message key, in the same form
+ * @param parent the trace id and span id of its {@code traceparent} in hex, or empty
  * @param recorded whether its events go to the history
  * @param exported whether it has spans
  */
@@ -36,7 +37,7 @@ record MessageMark(
     private static final byte[] ID = Interchange.MESSAGE_ID.getBytes(StandardCharsets.UTF_8);
     private static final byte[] TRACEPARENT = "traceparent".getBytes(StandardCharsets.UTF_8);
 
-    /** Of W3C Trace Context. Only a version after 00 may have more fields. */
+    /** The syntax of W3C Trace Context. Only a version after 00 may have more fields. */
     private static final Pattern CONTEXT = Pattern.compile(
             "(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(-.*)?");
 
@@ -46,12 +47,15 @@ record MessageMark(
                 != 0;
     }
 
-    /** Of its {@code traceparent}; 0 without one. */
+    /** Returns the hash of the message's {@code traceparent}, or 0 if it has none. */
     static long contextHash(ByteBuffer messages, int at) {
         return MessageFormat.headerHash(messages, at, TRACEPARENT);
     }
 
-    /** Null if the message has no id, key or valid context. It is exported if its producer has sampled it. */
+    /**
+     * Returns the mark of a message, or null if it has no id, message key or valid context. The mark is exported if the
+     * message's producer has sampled it.
+     */
     static @Nullable MessageMark of(ByteBuffer messages, int at) {
         String header = header(messages, at, TRACEPARENT);
         String parent = "";
@@ -67,10 +71,10 @@ record MessageMark(
             return null;
         }
         int fingerprint = Objects.hash(id, parent, MessageFormat.bodyCrc(messages, at));
-        return new MessageMark(hash(id), hash(key), fingerprint, cut(id), cut(key), parent, true, sampled);
+        return new MessageMark(hash(id), hash(key), fingerprint, cut(id), cut(key), parent, /* recorded= */ true, sampled);
     }
 
-    /** The metadata of SQS begin with the MessageId. */
+    /** Returns the message's id. For an SQS message, that is the MessageId at the start of its metadata. */
     private static String id(ByteBuffer messages, int at) {
         String id = header(messages, at, ID);
         if (id.isEmpty() && (MessageFormat.flags(messages, at) & MessageFormat.HAS_ORIGIN) != 0) {
@@ -136,7 +140,7 @@ record MessageMark(
                 .put(HexFormat.of().parseHex(parent));
     }
 
-    /** Takes the rest of the buffer. */
+    /** Reads a mark from the rest of the buffer. */
     static MessageMark read(ByteBuffer in) {
         byte[] ids = new byte[in.remaining() - FIXED_BYTES];
         in.get(in.position() + FIXED_BYTES, ids);

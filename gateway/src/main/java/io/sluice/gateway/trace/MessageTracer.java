@@ -30,9 +30,9 @@ public final class MessageTracer implements NodeTraces, DepartureListener {
     private static final int HEAP_BYTES_PER_EVENT = 32 << 10;
     /** So many tenants can use their whole budget of events at once. */
     private static final int BUSY_TENANTS = 10;
-    /** What each tenant still gets beyond that. */
+    /** The rate of events that each tenant still gets when the node's budget is used up. */
     private static final int MIN_EVENTS_PER_SECOND = 10;
-    /** Log entries, for all tenants together. */
+    /** The rate at which tracing may read log entries, for all tenants together. */
     private static final int READS_PER_SECOND = 100;
 
     final TracingSettings settings;
@@ -41,7 +41,7 @@ public final class MessageTracer implements NodeTraces, DepartureListener {
     final TimeMeter time;
     final SampleBudget reads;
 
-    /** Room for publishes and deliveries that wait for their outcome. */
+    /** How many more publishes and deliveries may wait for their outcome. */
     final AtomicInteger freeCount;
 
     private final SampleBudget events;
@@ -91,7 +91,7 @@ public final class MessageTracer implements NodeTraces, DepartureListener {
                 : eventCount * Math.max(1, settings.eventsPerSecond() / MIN_EVENTS_PER_SECOND);
     }
 
-    /** The tenant was deleted. */
+    /** Drops the traces of a deleted tenant. */
     public void forget(long tenantId) {
         TenantTrace gone = tenants.remove(tenantId);
         if (gone != null) {

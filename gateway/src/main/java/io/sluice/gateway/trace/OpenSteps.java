@@ -15,7 +15,10 @@ final class OpenSteps {
         this.tenant = tenant;
     }
 
-    /** Without room the oldest gives way: a delivery whose ack timeout has passed is never settled. */
+    /**
+     * Adds a step. Without capacity, the oldest step is evicted instead, because a delivery whose ack timeout has
+     * passed is never settled.
+     */
     void add(long number, TraceHistory.Entry step) {
         if (tenant.reserve()) {
             open.computeIfAbsent(number, any -> new ArrayList<>(1)).add(step);

@@ -35,9 +35,9 @@ final class TenantTrace {
     }
 
     /**
-     * Goes through valid messages. Each chosen one pays for so many events and spans.
+     * Samples validated messages. Each chosen one is charged for this many events and spans.
      *
-     * @param chosen gets its mark and its index
+     * @param chosen receives the mark and the index of each chosen message
      */
     void sample(ByteBuffer messages, int eventCount, int spanCount, ObjIntConsumer<MessageMark> chosen) {
         long eventsBelow = UNKNOWN;
@@ -67,7 +67,7 @@ final class TenantTrace {
         }
     }
 
-    /** For a step that a client can repeat, and that was therefore not paid in advance. */
+    /** Charges a step that a client can repeat, and that was therefore not charged in advance. */
     MessageMark payAgain(MessageMark mark) {
         return mark.sampled(mark.recorded() && pay(1), mark.exported() && spans.take(1));
     }
@@ -88,7 +88,7 @@ final class TenantTrace {
         return noted(reads.take(1) && node.reads.take(1));
     }
 
-    /** Takes room for a step that waits for its outcome. A tenant may hold as much as is still free. */
+    /** Reserves capacity for a step that waits for its outcome. A tenant may have as many as are still free. */
     boolean reserve() {
         if (!noted(openCount.get() < node.freeCount.get())) {
             return false;

@@ -37,7 +37,10 @@ final class TraceHistory {
         }
     }
 
-    /** Frees a quarter at once, since it goes through all tenants. Copies, since a deque never shrinks its array. */
+    /**
+     * Evicts a quarter of the events at once, because it visits all tenants. It copies the deques, because they never
+     * shrink their arrays.
+     */
     private void makeRoom() {
         while (count > maxOfAll / 4 * 3) {
             int max = tenants.values().stream().mapToInt(ArrayDeque::size).max().orElse(0) * 3 / 4;
@@ -57,7 +60,7 @@ final class TraceHistory {
         return true;
     }
 
-    /** A copy, the oldest first. */
+    /** Returns a copy of the tenant's events, the oldest first. */
     synchronized List<Entry> of(long tenantId) {
         ArrayDeque<Entry> own = tenants.get(tenantId);
         return own == null ? List.of() : List.copyOf(own);

@@ -4,16 +4,17 @@ import io.netty.buffer.ByteBuf;
 import io.sluice.protocol.frame.Frame;
 
 /**
- * The binary protocol with other layouts of frames, for one connection. The gateway frames, paces and charges its bytes
- * as those of any binary client.
+ * Translates the frames of one connection that uses other layouts of the binary protocol. The gateway splits, throttles
+ * and charges its bytes like those of any binary client.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 public interface Dialect {
     /**
-     * Returns a frame of the client in today's layout. Both begin with their length field at index 0.
+     * Returns a frame of the client in the current layout. Both begin with their length field at index 0.
      *
-     * @throws IllegalArgumentException for a frame that makes no sense; the client is told the message, and closed
+     * @throws IllegalArgumentException for a malformed frame; the client gets the exception's message, and is
+     *     disconnected
      */
     ByteBuf read(ByteBuf frame);
 

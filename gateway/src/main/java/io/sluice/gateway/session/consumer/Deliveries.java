@@ -411,7 +411,7 @@ public final class Deliveries {
                         next.firstOffset(),
                         next.failureCount(),
                         partition,
-                        0));
+                        /* partitionTag= */ 0));
         afterSend.run();
         return true;
     }

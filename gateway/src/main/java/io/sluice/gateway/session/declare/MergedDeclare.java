@@ -61,7 +61,7 @@ final class MergedDeclare {
         // MAKE becomes INSPECT: if the queue is being deleted, no sibling group may create a temporary queue in its
         // place.
         DeclareCommand command = onlyInspects
-                ? new DeclareCommand(DeclareAction.INSPECT, requested.name(), 0, false, 0, 0, LocalQueueSpec.NONE)
+                ? new DeclareCommand(DeclareAction.INSPECT, requested.name(), /* conditions= */ 0, /* manages= */ false, /* sessionState= */ 0, /* room= */ 0, LocalQueueSpec.NONE)
                 : requested;
         Timers timers = scope.loop.timers();
         List<Route> all =
@@ -108,9 +108,9 @@ final class MergedDeclare {
             sum = sum == null
                     ? one
                     : new ShardEvent.Declared(
-                            0,
-                            false,
-                            false,
+                            /* sender= */ 0,
+                            /* created= */ false,
+                            /* local= */ false,
                             sum.messages() + one.messages(),
                             Math.max(sum.consumers(), one.consumers()),
                             sum.spec());

@@ -365,6 +365,6 @@ final class PublishTarget {
     }
 
     private static Queue refused(ErrorCode code, String message) {
-        return new Queue(0, 0, false, Refusal.of(code, message));
+        return new Queue(/* groupId= */ 0, /* id= */ 0, /* needsKeys= */ false, Refusal.of(code, message));
     }
 }

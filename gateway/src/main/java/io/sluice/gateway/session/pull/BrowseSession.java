@@ -70,8 +70,8 @@ public final class BrowseSession {
                 Peek.Part.READY,
                 after - base,
                 max,
-                true,
-                true);
+                /* content= */ true,
+                /* whole= */ true);
         return pages.read(
                         () -> scope.loop.node().router().peek(queue.shard(), peek),
                         read -> read.messages().stream().map(InspectedMessage::content),
@@ -106,10 +106,10 @@ public final class BrowseSession {
                         NO_RECEIPT,
                         message.deliveries(),
                         message.publishedMs(),
-                        0,
+                        /* firstDeliveredMs= */ 0,
                         message.deadLetter(),
                         message.content(),
-                        0,
+                        /* offset= */ 0,
                         message.failures()));
             }
             steps += evaluator.steps();

@@ -127,14 +127,14 @@ public final class DeferredSession {
         DeferredPage.Query query = new DeferredPage.Query(
                 scope.principal.tenantId(),
                 home.groupId(),
-                0,
+                /* queueId= */ 0,
                 Part.OVERDUE,
                 Cursor.START,
                 Math.min(maxMessages, CheckPreparedCommand.MAX_COUNT),
                 scope.principal.keyName(),
                 owner,
                 skippedQueueIds,
-                true);
+                /* whole= */ true);
         return read(home.shard(), query, "there is no queue group " + home.name())
                 .map(DeferredPage::items);
     }
