@@ -209,9 +209,9 @@ public final class Gateway {
      * @param ledShards returns the numbers of those shards
      */
     public NodeLinks runLinks(Supplier<Set<Integer>> ledShards) {
-        LinkStatusRegistry board = new LinkStatusRegistry(ledShards, parts.meters);
-        verticles.forEach(verticle -> verticle.runLinks(board, parts.meters.events(), verticles.size()));
-        return board;
+        LinkStatusRegistry statuses = new LinkStatusRegistry(ledShards, parts.meters);
+        verticles.forEach(verticle -> verticle.runLinks(statuses, parts.meters.events(), verticles.size()));
+        return statuses;
     }
 
     public NodeTraces traces() {

@@ -68,7 +68,8 @@ public final class SharedProducers {
         if (link == null) {
             link = new SharedLink(credential, peer, traits);
             links.put(credential, link);
-            link.connection.open(new Login(credential, "shared producers", /* silenceMs= */ 0, /* features= */ 0, new byte[0]));
+            link.connection.open(
+                    new Login(credential, "shared producers", /* silenceMs= */ 0, /* features= */ 0, new byte[0]));
             services.timers().after(IDLE_CHECK_MS, link::closeIfIdle);
         }
         link.memberCount++;

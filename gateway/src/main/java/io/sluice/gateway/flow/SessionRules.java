@@ -176,7 +176,7 @@ public final class SessionRules implements PublishRules {
     }
 
     /** Returns the throttles that have delayed this session in their current episode. */
-    public List<Throttle> paces() {
+    public List<Throttle> throttles() {
         return told.entrySet().stream()
                 .filter(each -> each.getKey().episode() == each.getValue().episode)
                 .map(Map.Entry::getKey)

@@ -25,7 +25,7 @@ public final class TenantFlow {
     public final CreditBudget windows;
     public final UnackedWaiters unackedWaiters;
     private final Timers timers;
-    private final Map<RuleGate, Throttle> rulePaces = new LinkedHashMap<>();
+    private final Map<RuleGate, Throttle> ruleThrottles = new LinkedHashMap<>();
     private boolean repaying;
 
     public TenantFlow(TenantGate gate, TenantStats stats, CreditBudget windows, Timers timers) {
@@ -44,8 +44,8 @@ public final class TenantFlow {
     public void limitsChanged() {
         publishThrottle.reset();
         deliverThrottle.reset();
-        List<Throttle> former = List.copyOf(rulePaces.values());
-        rulePaces.clear();
+        List<Throttle> former = List.copyOf(ruleThrottles.values());
+        ruleThrottles.clear();
         former.forEach(Throttle::reset);
     }
 
@@ -61,6 +61,6 @@ public final class TenantFlow {
     }
 
     Throttle throttleOf(RuleGate rule) {
-        return rulePaces.computeIfAbsent(rule, any -> new Throttle(timers));
+        return ruleThrottles.computeIfAbsent(rule, any -> new Throttle(timers));
     }
 }

@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 interface JsonClient extends ClientLink, BufferedPublishers.Callbacks {
     void answer(JsonObject json, boolean hasMessages);
 
-    /** Answers a request by its outcome. @param id what the client calls it */
+    /**
+     * Sends the response to a request when its outcome is known.
+     *
+     * @param id the client's id of the request
+     * @param form converts a successful result into the response
+     */
     default <T> void answer(@Nullable Object id, Future<T> outcome, Function<T, JsonObject> form) {
         outcome.onComplete(result -> answer(form.apply(result), false), cause -> refused(id, (Refusal) cause));
     }

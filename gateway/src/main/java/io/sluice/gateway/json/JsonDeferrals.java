@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ops for scheduled and prepared messages. {@code schedule} and {@code prepare} are no fields of {@code publish},
- * since an older node would ignore those and deliver the message at once.
+ * Serves the ops for scheduled and prepared messages. {@code schedule} and {@code prepare} are separate ops and not
+ * fields of {@code publish}, because an older node would ignore such fields and deliver the message at once.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of one request; the first that is wrong is remembered, and later reads answer their default. A new
- * field must be listed in {@link JsonRequestParser}.
+ * Reads and validates the fields of one request. It records the problem of the first invalid field, and a read of an
+ * invalid field returns its default. A new field must be listed in {@link JsonRequestParser}.
  */
 final class JsonFields {
-    /** An id is kept until its request has an answer. */
+    /** The limit for the length of an id, which stays in memory until its request has a response. */
     private static final int MAX_ID_CHARS = 256;
 
     private final JsonObject object;
@@ -30,7 +30,7 @@ final class JsonFields {
         this.object = object;
     }
 
-    /** What is wrong, naming the field, or null. */
+    /** Returns the first problem, with the name of its field, or null. */
     @Nullable
     String problem() {
         return problem;
@@ -42,7 +42,11 @@ final class JsonFields {
         }
     }
 
-    /** @param wrong what some other check found, or null */
+    /**
+     * Records the result of another check.
+     *
+     * @param wrong the problem that it found, or null
+     */
     void check(@Nullable String wrong) {
         if (wrong != null) {
             fail(wrong);
@@ -71,7 +75,7 @@ final class JsonFields {
         return otherwise;
     }
 
-    /** Half a surrogate pair has no UTF-8: it would be stored as a question mark. */
+    /** Refuses half a surrogate pair, which has no UTF-8 encoding and would be stored as a question mark. */
     private void checkText(String field, String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -94,7 +98,7 @@ final class JsonFields {
         return string(field, "");
     }
 
-    /** A whole number between both bounds. */
+    /** Reads an optional whole number from {@code min} to {@code max}. */
     long number(String field, long otherwise, long min, long max) {
         Object value = object.getValue(field);
         if (value == null) {
@@ -109,7 +113,7 @@ final class JsonFields {
         return number;
     }
 
-    /** A whole number that must be there. */
+    /** Reads a required whole number from {@code min} to {@code max}. */
     long required(String field, long min, long max) {
         if (!has(field)) {
             fail(field + " is missing");
@@ -117,7 +121,7 @@ final class JsonFields {
         return number(field, min, min, max);
     }
 
-    /** A whole number of 64 bits that must be there, as a string: JavaScript would round it. */
+    /** Reads a required 64-bit number from a string. JavaScript would round it if it were a JSON number. */
     long decimal(String field) {
         try {
             return Long.parseLong(required(field));
@@ -136,7 +140,9 @@ final class JsonFields {
         return otherwise;
     }
 
-    /** What the client calls its request: a string or a whole number, sent back as it is; null where there is none. */
+    /**
+     * Returns the client's id of the request, or null. It is a string or a whole number, and is sent back unchanged.
+     */
     @Nullable
     Object id() {
         Object id = object.getValue("id");
@@ -171,7 +177,7 @@ final class JsonFields {
         return strings;
     }
 
-    /** What a subscribe or a receive says about its subscription, {@code durable} excepted. */
+    /** Reads the subscription's fields of a subscribe or receive, except for {@code durable}. */
     SubscriptionSpec subscription() {
         return new SubscriptionSpec(
                 string("subscription", ""),
@@ -195,7 +201,7 @@ final class JsonFields {
         }
     }
 
-    /** An offset as a number, or a text that {@link StartPosition#parse} reads. */
+    /** Reads a start position: an offset as a number, or a text for {@link StartPosition#parse}. */
     StartPosition start(String field) {
         try {
             return has(field) ? StartPosition.parse(String.valueOf(object.getValue(field))) : StartPosition.DEFAULT;
@@ -205,7 +211,7 @@ final class JsonFields {
         }
     }
 
-    /** Positive whole numbers in ascending order, each once. */
+    /** Reads an array of positive whole numbers. Returns them in ascending order, without duplicates. */
     long[] numbers(String field) {
         if (!(object.getValue(field) instanceof JsonRequestParser.ParsedTags tags)) {
             fail(field + " must be an array of whole numbers");
@@ -235,7 +241,7 @@ final class JsonFields {
         }
     }
 
-    /** An array of bytes in Base64 each. */
+    /** Reads an array of Base64 strings. */
     List<byte[]> arrayOfBytes(String field, int max) {
         List<byte[]> all = new ArrayList<>();
         if (!(object.getValue(field) instanceof JsonArray values) || values.size() > max) {
@@ -248,7 +254,7 @@ final class JsonFields {
         return all;
     }
 
-    /** The bytes of {@code body} or {@code bodyBase64}. */
+    /** Returns the bytes of {@code body} or {@code bodyBase64}. */
     byte[] body() {
         if (has("body") == has("bodyBase64")) {
             fail(
@@ -260,12 +266,12 @@ final class JsonFields {
         return has("body") ? string("body", "").getBytes(StandardCharsets.UTF_8) : bytes("bodyBase64");
     }
 
-    /** Bytes in Base64, none where the field is missing. */
+    /** Reads a Base64 string. Returns no bytes if the field is missing. */
     byte[] bytes(String field) {
         return decode(field, string(field, ""));
     }
 
-    /** Also in the form for URLs, which other clients use for receipts. */
+    /** Decodes Base64, also in the URL-safe form that other clients use for receipts. */
     private byte[] decode(String field, String text) {
         try {
             return Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/'));

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON form of what a session tells its client. Stateless. */
+/** Builds the JSON objects that a session sends to its client. Stateless. */
 final class JsonFrames {
     private JsonFrames() {}
 
@@ -36,7 +36,7 @@ final class JsonFrames {
         return op(op, id).put("code", code.name()).put("message", message);
     }
 
-    /** Names a producer in an answer. */
+    /** Adds a producer's group and name to a response. */
     static JsonObject of(ProducerName producer, JsonObject json) {
         return json.put("group", producer.group()).put("producer", producer.name());
     }
@@ -72,7 +72,7 @@ final class JsonFrames {
         return op("partitions", null).put("group", group).put("queues", queues);
     }
 
-    /** One object for each message. */
+    /** Builds one object for each message of the run. */
     static void deliveries(ConsumerListener.Run deliver, String queue, Consumer<JsonObject> each) {
         ByteBuffer messages = deliver.messages();
         int position = messages.position();

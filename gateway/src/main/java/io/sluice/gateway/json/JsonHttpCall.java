@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One op of the JSON protocol as {@code POST /messages/OP}. It is a connection of its tenant until it is answered.
+ * Serves one op of the JSON protocol as {@code POST /messages/OP}. The call counts as a connection of its tenant until
+ * it has a response.
  *
  * <p><em>Invariants:</em> the body is read only after the login has an outcome. <em>Confined to:</em> one event loop.
  */
@@ -58,7 +59,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
 
     private int wantedReplies;
     private long replyBytes;
-    /** Whether the caller has left the timeout to the node, which then does not count the wait for a rate. */
+    /** Whether the caller set no timeout. The default timeout does not count the time of a hold. */
     private boolean usualTimeout;
 
     private boolean stored;
@@ -77,7 +78,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         return request.path() != null && request.path().startsWith(PATH);
     }
 
-    /** Null if it is refused by its head. */
+    /** Starts a call. Returns null if the request is refused because of its head. */
     static @Nullable RequestReceiver accept(HttpServerRequest request, LoopServices services, LinkMeters meters) {
         meters.framesIn().add(1);
         Credential credential = Credential.Key.ofBasic(request.getHeader("Authorization"));
@@ -134,7 +135,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         wantedReplies = (int) fields.number("count", 1, 1, MAX_REPLIES);
         usualTimeout = !fields.has("timeoutMs");
         long timeoutMs = fields.number("timeoutMs", DEFAULT_TIMEOUT_MS, 1, Receive.MAX_WAIT_MS);
-        // The session answers this at once.
+        // The session completes this future at once.
         String replyAddress = connection
                 .ask(Operations::openReplies)
                 .onFailure(cause -> refused((Refusal) cause))
@@ -148,7 +149,10 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         }
     }
 
-    /** In steps, since a timer cannot be cancelled and would keep an answered call for a minute. */
+    /**
+     * Waits for the timeout in steps, because a timer cannot be cancelled and would keep a finished call in memory for
+     * a minute.
+     */
     private void awaitReplies(long leftMs, int heldMs) {
         if (answered) {
             return;
@@ -257,7 +261,7 @@ final class JsonHttpCall implements JsonClient, RequestReceiver {
         response.send(request.response()).onComplete(written -> release());
     }
 
-    /** The client is gone, or the gateway has refused the body. */
+    /** Ends the call without a response, because the client has disconnected or the gateway has refused the body. */
     private void abandoned() {
         if (!answered) {
             answered = true;

@@ -28,11 +28,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what the core tells one JSON client as text messages. */
+/** Sends the gateway's events and responses to one JSON client, as text messages of its WebSocket. */
 final class JsonLink implements JsonClient {
     private static final int PING_BYTES = 2;
 
-    /** What the client calls the message that is served now. */
+    /** The client's id of the request that is being served. */
     @Nullable
     Object serving;
 
@@ -46,7 +46,7 @@ final class JsonLink implements JsonClient {
 
     private boolean closed;
     private boolean resumable;
-    /** Why the connection ends, where the client is to blame. */
+    /** The reason for closing the connection after a refusal; otherwise empty. */
     private String reason = "";
 
     JsonLink(Wire wire, LinkMeters meters) {
@@ -55,7 +55,7 @@ final class JsonLink implements JsonClient {
         this.outflow = wire.outflow();
     }
 
-    /** The client will take its consumers over on another connection when this one breaks. */
+    /** Records that the client will resume its consumers on another connection if this one breaks. */
     void resumeLater() {
         resumable = true;
     }
@@ -127,7 +127,7 @@ final class JsonLink implements JsonClient {
         write(JsonFrames.partitions(group, queues).put("maxProducers", maxProducers));
     }
 
-    /** Takes note of a consumer, and returns the answer to its request. */
+    /** Records a new consumer, and returns the response to its request. */
     JsonObject subscribed(@Nullable Object id, String queue, Operations.SubscribeResult granted) {
         queuesByConsumer.put(granted.handle(), queue);
         JsonObject json = JsonFrames.op("subscribed", id)
@@ -175,7 +175,7 @@ final class JsonLink implements JsonClient {
         answer(json, true);
     }
 
-    /** Each message stands for itself, so one that makes no sense is refused alone. */
+    /** Refuses only the malformed request, because each WebSocket message can be parsed independently. */
     @Override
     public boolean refuse(String problem) {
         write(JsonFrames.refused("error", serving, ErrorCode.BAD_FRAME, problem));

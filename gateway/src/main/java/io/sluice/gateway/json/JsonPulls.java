@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What one JSON client says about pull receives. <em>Confined to:</em> the connection's event loop. */
+/**
+ * Serves the ops of one JSON client that start, cancel and settle pull receives. <em>Confined to:</em> the connection's
+ * event loop.
+ */
 final class JsonPulls {
     private final ClientConnection connection;
     private final JsonClient client;
@@ -49,7 +52,8 @@ final class JsonPulls {
             if (outcome.cause() instanceof Refusal refusal) {
                 client.refused(id, refusal);
             } else {
-                // Nothing paces empty answers, so a client must not leave them unread.
+                // An empty result counts as a response and not as a delivery. Nothing throttles it, so a client must
+                // not leave it unread.
                 Operations.Pulled got = outcome.result();
                 client.answer(
                         JsonFrames.received(id, pull.queue(), got), !got.items().isEmpty());

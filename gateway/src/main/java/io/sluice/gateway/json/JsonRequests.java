@@ -32,8 +32,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text messages of one JSON client to operations; publishes go through {@link BufferedPublishers}. <em>Confined to:</em>
- * the connection's event loop.
+ * Converts the text messages of one JSON client into operations. Publishes go through {@link BufferedPublishers}.
+ * <em>Confined to:</em> the connection's event loop.
  */
 final class JsonRequests implements WireReceiver {
     private static final int DEFAULT_PREFETCH = 100;
@@ -73,8 +73,8 @@ final class JsonRequests implements WireReceiver {
     }
 
     /**
-     * A message that is wrong is refused alone; the connection ends where it is no JSON, and before the client is
-     * known.
+     * Serves one message. An invalid message is refused alone. The connection ends if the message is not JSON, or if it
+     * is invalid before a valid {@code connect}.
      */
     private void serve(String text) {
         JsonFields fields;
@@ -143,7 +143,7 @@ final class JsonRequests implements WireReceiver {
         }
     }
 
-    /** One with an id is answered, since browsers hide the server's pings from their scripts. */
+    /** Responds to a heartbeat that has an id, because browsers hide the server's pings from their scripts. */
     private void heartbeat(JsonFields fields) {
         connection.received(0);
         if (fields.id() != null) {
@@ -266,7 +266,11 @@ final class JsonRequests implements WireReceiver {
                 address -> JsonFrames.op("repliesOpened", id).put("address", address));
     }
 
-    /** @param confirmed whether the client hears of more than a refusal by this node */
+    /**
+     * Sends a reply.
+     *
+     * @param confirmed whether the client gets the outcome of the reply's delivery, and not only a refusal by this node
+     */
     static void reply(JsonFields fields, ClientConnection connection, JsonClient client, boolean confirmed) {
         Object id = fields.id();
         String address = fields.required("to");

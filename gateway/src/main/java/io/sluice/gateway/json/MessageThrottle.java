@@ -6,10 +6,10 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Messages of one client that a turn of the event loop does not serve any more. They wait for later turns, and nothing
- * more is read meanwhile: these are what was left of one read.
+ * Serves the text messages of one client as the {@link InputScheduler} admits them. The others wait for later turns.
+ * Nothing more is read meanwhile, so only the rest of one read can wait.
  *
- * <p><em>Invariants:</em> messages are served in the order in which they came. <em>Confined to:</em> the connection's
+ * <p><em>Invariants:</em> messages are served in the order of their arrival. <em>Confined to:</em> the connection's
  * event loop.
  */
 final class MessageThrottle {
@@ -21,12 +21,17 @@ final class MessageThrottle {
     private Runnable whenClosed = () -> {};
     private boolean closed;
 
-    MessageThrottle(InputScheduler backlog, Wire wire) {
-        this.share = backlog.share(wire.memory());
+    MessageThrottle(InputScheduler scheduler, Wire wire) {
+        this.share = scheduler.share(wire.memory());
         this.wire = wire;
     }
 
-    /** @param message serves one message @param end called after the last one, when the socket is closed */
+    /**
+     * Sets the callbacks.
+     *
+     * @param message serves one message
+     * @param end runs after the last message, when the socket is closed
+     */
     void serve(Consumer<String> message, Runnable end) {
         served = message;
         whenClosed = end;

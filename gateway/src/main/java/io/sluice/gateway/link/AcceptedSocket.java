@@ -166,7 +166,7 @@ public final class AcceptedSocket {
     }
 
     /** Records how much of a login or an HTTP head is buffered. Call it on the socket's event loop. */
-    public void holds(int bytes) {
+    public void buffered(int bytes) {
         int before = largeBytes;
         if (bytes <= Math.max(SMALL_LOGIN_BYTES, before)) {
             return;
@@ -174,7 +174,7 @@ public final class AcceptedSocket {
         largeBytes = bytes;
         SocketLimits.Entry own = entry;
         if (own != null) {
-            own.holds(bytes);
+            own.buffered(bytes);
         }
         HeapCharge heap = httpHeap;
         Channel open = channel;

@@ -43,7 +43,7 @@ final class BytesBeforeLogin extends ChannelInboundHandlerAdapter {
             leftBytes -= first;
             if (first > 0) {
                 context.fireChannelRead(Unpooled.buffer(first).writeBytes(bytes, first));
-                AcceptedSocket.of(context.channel()).holds(Wire.MAX_BYTES_BEFORE_LOGIN - leftBytes);
+                AcceptedSocket.of(context.channel()).buffered(Wire.MAX_BYTES_BEFORE_LOGIN - leftBytes);
             }
             if (!bytes.isReadable() || !ended) {
                 boolean more = bytes.isReadable();

@@ -214,7 +214,7 @@ public final class SocketLimits {
          * Records the size of this socket's large login. If all large logins exceed their budget, the oldest are
          * displaced.
          */
-        void holds(int bytes) {
+        void buffered(int bytes) {
             List<Entry> excess = new ArrayList<>();
             synchronized (SocketLimits.this) {
                 if (waits) {

@@ -63,7 +63,7 @@ public final class TcpWire extends ChannelWire {
                 Guard.serve(this, () -> open.read(bytes));
                 if (!loggedIn) {
                     loginBytes += count;
-                    accepted.holds(loginBytes);
+                    accepted.buffered(loginBytes);
                 }
             }
         } finally {

@@ -51,13 +51,13 @@ public final class ThrottledInput implements FrameInput {
             ClientConnection connection,
             LinkMeters meters,
             Framing framing,
-            InputScheduler backlog,
+            InputScheduler scheduler,
             Timers timers) {
         this.wire = wire;
         this.connection = connection;
         this.meters = meters;
         this.framing = framing;
-        this.share = backlog.share(wire.memory());
+        this.share = scheduler.share(wire.memory());
         this.timers = timers;
     }
 

@@ -25,9 +25,9 @@ final class OffsetSearch {
     /**
      * How long to retry an unavailable shard. That is longer than an election, because some clients would not retry.
      */
-    private static final int AWAY_MS = 4_000;
+    private static final int OUTAGE_MS = 4_000;
     /** The time limit of a search, which is shorter than the clients' timeouts. */
-    private static final int LONGEST_MS = 20_000;
+    private static final int TIMEOUT_MS = 20_000;
 
     final Promise<List<Place>> result = Promise.promise();
     private final ReadScope scope;
@@ -133,7 +133,7 @@ final class OffsetSearch {
             } else {
                 item.offset = part.offset();
             }
-            if (item.place == null && elapsedMs >= (part.isUnavailable() ? AWAY_MS : LONGEST_MS)) {
+            if (item.place == null && elapsedMs >= (part.isUnavailable() ? OUTAGE_MS : TIMEOUT_MS)) {
                 item.place = Place.of(Status.UNAVAILABLE);
             }
         }

@@ -85,7 +85,14 @@ final class PageRead {
         awaitedCount = byShard.size();
         byShard.forEach((shard, ofShard) -> {
             List<Cursor> cursors = ofShard.stream().map(each -> each.cursor).toList();
-            StreamRead read = new StreamRead(kind, scope.tenantId(), scope.origin(), scope.reader(), /* minBytes= */ 0, /* waitMs= */ 0, cursors);
+            StreamRead read = new StreamRead(
+                    kind,
+                    scope.tenantId(),
+                    scope.origin(),
+                    scope.reader(),
+                    /* minBytes= */ 0,
+                    /* waitMs= */ 0,
+                    cursors);
             scope.ask(shard, read, parts -> arrived(ofShard, parts));
         });
     }

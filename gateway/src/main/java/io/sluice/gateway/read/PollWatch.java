@@ -117,7 +117,13 @@ final class PollWatch implements StreamWaits.Listener {
                     .map(each -> each.cursor(0, each.countedBytes()))
                     .toList();
             StreamRead look = new StreamRead(
-                    StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), scope.reader(), /* minBytes= */ 0, /* waitMs= */ 0, cursors);
+                    StreamRead.Kind.LOOK,
+                    scope.tenantId(),
+                    scope.origin(),
+                    scope.reader(),
+                    /* minBytes= */ 0,
+                    /* waitMs= */ 0,
+                    cursors);
             scope.ask(shard, look, parts -> answered(asked, ofShard, parts));
         });
     }

@@ -58,7 +58,8 @@ public final class ReadSession implements StreamReader {
     @Override
     public Future<Void> awaitCreation(QueueAddress stream, int waitMs) {
         Promise<Void> result = Promise.promise();
-        StreamWatch.Key key = new StreamWatch.Key(scope.tenantId(), scope.shared(), stream, null, /* offset= */ 0, /* uncommitted= */ false);
+        StreamWatch.Key key = new StreamWatch.Key(
+                scope.tenantId(), scope.shared(), stream, null, /* offset= */ 0, /* uncommitted= */ false);
         StreamWaits.Waiter waiter =
                 scope.waits().await(scope, List.of(key), scope.nowMs() + waitMs, woken -> result.tryComplete());
         return track(result, 1).onComplete(done -> waiter.cancel());

@@ -148,7 +148,14 @@ public final class StreamWaits {
                 asked.stream().map(StreamWatch::cursor).toList();
         scope.ask(
                 queue.shard(),
-                new StreamRead(StreamRead.Kind.LOOK, scope.tenantId(), scope.origin(), number, /* minBytes= */ 1, waitMs, cursors),
+                new StreamRead(
+                        StreamRead.Kind.LOOK,
+                        scope.tenantId(),
+                        scope.origin(),
+                        number,
+                        /* minBytes= */ 1,
+                        waitMs,
+                        cursors),
                 parts -> looked(asked, number, parts));
     }
 

@@ -59,6 +59,13 @@ final class StreamWatch {
 
     Cursor cursor() {
         QueueRef queue = Objects.requireNonNull(key.queue);
-        return new Cursor(queue.groupId(), queue.queueId(), key.offset, /* maxCount= */ 0, /* maxBytes= */ 1, StreamRead.NO_TIME, key.uncommitted);
+        return new Cursor(
+                queue.groupId(),
+                queue.queueId(),
+                key.offset,
+                /* maxCount= */ 0,
+                /* maxBytes= */ 1,
+                StreamRead.NO_TIME,
+                key.uncommitted);
     }
 }

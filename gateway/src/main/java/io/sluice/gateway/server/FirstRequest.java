@@ -114,7 +114,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
             context.channel().config().setAutoRead(false);
             awaitSetup(context.channel());
         } else if (state == State.GATHERING) {
-            AcceptedSocket.of(context.channel()).holds(gathered.readableBytes());
+            AcceptedSocket.of(context.channel()).buffered(gathered.readableBytes());
         }
     }
 
@@ -125,7 +125,7 @@ final class FirstRequest extends ChannelInboundHandlerAdapter {
         long tenantId = key == null ? 0 : directory.tenantOf(key);
         socket.awaitsSetup(tenantId);
         if (tenantId == 0) {
-            socket.holds(gathered.readableBytes());
+            socket.buffered(gathered.readableBytes());
         }
         // A client of MQTT or of the event-bus bridge may publish and hang up without waiting for an answer.
         boolean mayHangUp = bridge

@@ -93,7 +93,7 @@ public final class GatewayVerticle extends VerticleBase {
     private Future<?> listenToHttp(LoopContext own, Protocols open) {
         HttpServer server = vertx.createHttpServer(ListenerOptions.http(node.settings(), open.subprotocols()));
         server.connectionHandler(connection ->
-                HttpIntake.install(connection, AcceptedSocket.of(VertxSockets.channel(connection))::holds));
+                HttpIntake.install(connection, AcceptedSocket.of(VertxSockets.channel(connection))::buffered));
         server.webSocketHandshakeHandler(handshake -> handshake(handshake, open));
         server.webSocketHandler(socket -> accept(socket, own, open));
         server.requestHandler(request -> serveWhenWritable(request, own, open));
@@ -223,10 +223,10 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /** Runs the links between tenants that belong to this loop; any thread. */
-    public void runLinks(LinkStatusRegistry board, Events events, int loopCount) {
+    public void runLinks(LinkStatusRegistry statuses, Events events, int loopCount) {
         run(own -> links = new LoopLinks(
                 new LinkHost(own, node.directory(), node.router(), events, System::currentTimeMillis),
-                board,
+                statuses,
                 tenantId -> Math.floorMod(HashCommon.mix(tenantId), loopCount) == index));
     }
 

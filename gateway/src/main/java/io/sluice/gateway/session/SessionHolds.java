@@ -151,7 +151,7 @@ final class SessionHolds {
             reasons.add(scope.batches.heldBy());
         }
         addIfThrottling(scope.flow.deliverThrottle, consumers.size() > 0, reasons);
-        scope.rules.paces().forEach(throttle -> addIfThrottling(throttle, true, reasons));
+        scope.rules.throttles().forEach(throttle -> addIfThrottling(throttle, true, reasons));
         return reasons.stream().distinct().toList();
     }
 

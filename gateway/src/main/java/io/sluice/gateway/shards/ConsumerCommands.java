@@ -147,7 +147,14 @@ public final class ConsumerCommands implements SettleBatcher.Target {
      * @param suspectTag the highest tag whose message may have crashed the client; see {@link DetachConsumerCommand}
      */
     public void detach(long graceMs, long suspectTag) {
-        leave(new DetachConsumerCommand(graceMs, suspectTag, /* failsAll= */ false, /* orderly= */ false, returnMs, standing, firstUnsentTag)
+        leave(new DetachConsumerCommand(
+                        graceMs,
+                        suspectTag,
+                        /* failsAll= */ false,
+                        /* orderly= */ false,
+                        returnMs,
+                        standing,
+                        firstUnsentTag)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 
@@ -156,7 +163,8 @@ public final class ConsumerCommands implements SettleBatcher.Target {
      * its queue counts requeues as failures.
      */
     public void failAll(long lastTag, boolean crashed) {
-        leave(new DetachConsumerCommand(/* graceMs= */ 0, lastTag, /* failsAll= */ true, !crashed, returnMs, standing, firstUnsentTag)
+        leave(new DetachConsumerCommand(
+                        /* graceMs= */ 0, lastTag, /* failsAll= */ true, !crashed, returnMs, standing, firstUnsentTag)
                 .from(tenantId, queue.groupId(), origin, sender));
     }
 

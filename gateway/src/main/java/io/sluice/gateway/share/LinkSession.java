@@ -102,7 +102,8 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
     void open(String reader) {
         Credential credential = new Credential.Vouched(
                 link.readerId(), reader, "link:" + link.name(), List.of("publish:" + course.target()));
-        core.open(new Login(credential, "link from " + link.name(), /* silenceMs= */ 0, /* features= */ 0, new byte[0]));
+        core.open(
+                new Login(credential, "link from " + link.name(), /* silenceMs= */ 0, /* features= */ 0, new byte[0]));
     }
 
     @Override

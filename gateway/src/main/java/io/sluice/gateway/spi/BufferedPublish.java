@@ -60,7 +60,13 @@ public record BufferedPublish(
             List<byte[]> receipts,
             List<TagSettlement> settlements) {
         return new BufferedPublish(
-                id, to(""), /* sequence= */ 0, /* flags= */ 0, receipts, messagesOf(publishes), new Parts(sectionsOf(publishes), settlements));
+                id,
+                to(""),
+                /* sequence= */ 0,
+                /* flags= */ 0,
+                receipts,
+                messagesOf(publishes),
+                new Parts(sectionsOf(publishes), settlements));
     }
 
     /** Returns the sections for these publishes. Adjacent publishes with the same target share a section. */

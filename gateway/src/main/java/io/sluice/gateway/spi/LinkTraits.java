@@ -52,7 +52,14 @@ public record LinkTraits(
     }
 
     public static LinkTraits of(String protocol, Trait... traits) {
-        return new LinkTraits(protocol, Set.of(traits), /* loginSteps= */ 1, /* usualPrefetch= */ 1, /* connectionBytes= */ 0, /* consumerBytes= */ 0, /* receiveBytes= */ 0);
+        return new LinkTraits(
+                protocol,
+                Set.of(traits),
+                /* loginSteps= */ 1,
+                /* usualPrefetch= */ 1,
+                /* connectionBytes= */ 0,
+                /* consumerBytes= */ 0,
+                /* receiveBytes= */ 0);
     }
 
     public LinkTraits withHeap(int connection, int consumer, int receive) {

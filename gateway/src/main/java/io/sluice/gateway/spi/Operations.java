@@ -116,7 +116,8 @@ public interface Operations {
      */
     record SessionStateChange(Map<String, String> state, boolean dropWill, boolean leave, long expiryMs) {
         /** Ends the session state at once, without publishing its will. */
-        public static final SessionStateChange END = new SessionStateChange(Map.of(), /* dropWill= */ true, /* leave= */ true, /* expiryMs= */ 0);
+        public static final SessionStateChange END =
+                new SessionStateChange(Map.of(), /* dropWill= */ true, /* leave= */ true, /* expiryMs= */ 0);
 
         public static SessionStateChange set(Map<String, String> state) {
             return new SessionStateChange(state, false, false, ChangePresence.SAME_EXPIRY);

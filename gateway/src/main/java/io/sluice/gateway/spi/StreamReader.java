@@ -138,7 +138,14 @@ public interface StreamReader {
             long storedBytes,
             long stableOffset) {
         public static Place of(Status refusal) {
-            return new Place(refusal, /* firstOffset= */ 0, /* endOffset= */ 0, /* offset= */ 0, NO_TIME, /* storedBytes= */ 0, /* stableOffset= */ 0);
+            return new Place(
+                    refusal,
+                    /* firstOffset= */ 0,
+                    /* endOffset= */ 0,
+                    /* offset= */ 0,
+                    NO_TIME,
+                    /* storedBytes= */ 0,
+                    /* stableOffset= */ 0);
         }
 
         /** Returns the offset at which a reader stops. */

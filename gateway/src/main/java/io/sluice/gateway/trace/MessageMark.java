@@ -71,7 +71,8 @@ record MessageMark(
             return null;
         }
         int fingerprint = Objects.hash(id, parent, MessageFormat.bodyCrc(messages, at));
-        return new MessageMark(hash(id), hash(key), fingerprint, cut(id), cut(key), parent, /* recorded= */ true, sampled);
+        return new MessageMark(
+                hash(id), hash(key), fingerprint, cut(id), cut(key), parent, /* recorded= */ true, sampled);
     }
 
     /** Returns the message's id. For an SQS message, that is the MessageId at the start of its metadata. */

@@ -40,13 +40,13 @@ final class SocketLimitsTest {
     @Test
     void largeLoginsShareABudgetAndTheNetworkWithTheMostGivesWay() {
         Socket honest = new Socket(HONEST);
-        honest.entry.holds(100_000);
+        honest.entry.buffered(100_000);
         List<Socket> crowd = open(HOSTILE, 12);
-        crowd.forEach(socket -> socket.entry.holds(100_000));
+        crowd.forEach(socket -> socket.entry.buffered(100_000));
         assertThat(closed).isEqualTo(crowd.subList(0, 3));
 
         assertThat(honest.entry.login(1, 1)).isTrue();
-        new Socket(HOSTILE).entry.holds(100_000);
+        new Socket(HOSTILE).entry.buffered(100_000);
         assertThat(closed).hasSize(3);
     }
 

@@ -139,7 +139,8 @@ public final class ConsumerPrefetch {
     public static boolean refuseIfOverQuota(SessionScope scope, @Nullable Promise<Long> awaited, int count) {
         if (scope.flow.gate.checkPrefetch(count) instanceof Verdict.Refused refused) {
             if (awaited == null) {
-                scope.link.throttled(new Throttling(refused.limit(), "tenant", /* waitMs= */ 0, /* tokensLeft= */ 0, /* perSecond= */ 0));
+                scope.link.throttled(new Throttling(
+                        refused.limit(), "tenant", /* waitMs= */ 0, /* tokensLeft= */ 0, /* perSecond= */ 0));
             } else {
                 awaited.fail(Refusal.of(refused.code(), refused.message()));
             }
@@ -264,7 +265,8 @@ public final class ConsumerPrefetch {
         unacked.prefetches(wanted.count(), unlimited);
         if (scope.flow.operations.holds(send)) {
             int waitMs = (int) scope.flow.operations.waitMs();
-            scope.link.throttled(new Throttling("operations.perSecond", "tenant", waitMs, /* tokensLeft= */ 0, /* perSecond= */ 0));
+            scope.link.throttled(
+                    new Throttling("operations.perSecond", "tenant", waitMs, /* tokensLeft= */ 0, /* perSecond= */ 0));
         } else {
             send();
         }

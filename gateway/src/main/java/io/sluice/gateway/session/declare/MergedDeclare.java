@@ -61,7 +61,14 @@ final class MergedDeclare {
         // MAKE becomes INSPECT: if the queue is being deleted, no sibling group may create a temporary queue in its
         // place.
         DeclareCommand command = onlyInspects
-                ? new DeclareCommand(DeclareAction.INSPECT, requested.name(), /* conditions= */ 0, /* manages= */ false, /* sessionState= */ 0, /* room= */ 0, LocalQueueSpec.NONE)
+                ? new DeclareCommand(
+                        DeclareAction.INSPECT,
+                        requested.name(),
+                        /* conditions= */ 0,
+                        /* manages= */ false,
+                        /* sessionState= */ 0,
+                        /* room= */ 0,
+                        LocalQueueSpec.NONE)
                 : requested;
         Timers timers = scope.loop.timers();
         List<Route> all =

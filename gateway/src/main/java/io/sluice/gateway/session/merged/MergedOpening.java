@@ -274,7 +274,14 @@ final class MergedOpening {
                     : returningId;
             boolean lasting = !resumed && PartitionedQueue.outlastsConsumers(scope, home, parts.spec());
             result.complete(new SubscribeResult(
-                    handle, consumerId, granted.count(), granted.bytes(), settlements.ordersByKey, bounds, lasting, /* offset= */ 0));
+                    handle,
+                    consumerId,
+                    granted.count(),
+                    granted.bytes(),
+                    settlements.ordersByKey,
+                    bounds,
+                    lasting,
+                    /* offset= */ 0));
             consumer.reportRole();
             followGrowth();
         }

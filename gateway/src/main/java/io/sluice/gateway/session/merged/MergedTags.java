@@ -158,12 +158,13 @@ final class MergedTags {
         part.session
                 .deliveries()
                 .unacked()
-                .forEachRange(
-                        (first, last) -> put(new TagRange(part, first, last, /* shift= */ 0, mayBeFollowers ? 0 : 1, key, /* failed= */ false)));
+                .forEachRange((first, last) -> put(new TagRange(
+                        part, first, last, /* shift= */ 0, mayBeFollowers ? 0 : 1, key, /* failed= */ false)));
         // The consumer forgets its oldest tags if it has more than its prefetch allows. They are added as uncounted.
         long forgotten = unacked.isEmpty() ? lastTag : unacked.firstEntry().getValue().first - 1;
         if (forgotten > 0) {
-            put(new TagRange(part, /* first= */ 1, forgotten, /* shift= */ 0, /* averageBytes= */ 0, key, /* failed= */ false));
+            put(new TagRange(
+                    part, /* first= */ 1, forgotten, /* shift= */ 0, /* averageBytes= */ 0, key, /* failed= */ false));
         }
     }
 
@@ -227,7 +228,14 @@ final class MergedTags {
                 followers.add(later);
             } else if (firstTags.containsKey(new PartKey(later.part, TagRange.UNKNOWN_KEY))) {
                 remove(later);
-                put(new TagRange(later.part, later.first, later.last, later.shift, /* averageBytes= */ 0, later.keyHash, later.failed));
+                put(new TagRange(
+                        later.part,
+                        later.first,
+                        later.last,
+                        later.shift,
+                        /* averageBytes= */ 0,
+                        later.keyHash,
+                        later.failed));
             }
         }
         return followers;

@@ -117,7 +117,18 @@ final class PulledPartitions implements PartitionPull.Listener {
      * Sends a request for zero messages. That counts as a use of the subscription, and creates it if the spec allows.
      */
     private void sendEmptyReceive(SubscriptionSpec spec, int partition) {
-        request(partition, new PullReceive.ReceiveRequest(/* queueId= */ 0, spec, /* maxMessages= */ 0, /* maxBytes= */ 0, /* waitMs= */ 0, /* leaseMs= */ 0, /* visibility= */ false), 0, this);
+        request(
+                partition,
+                new PullReceive.ReceiveRequest(
+                        /* queueId= */ 0,
+                        spec,
+                        /* maxMessages= */ 0,
+                        /* maxBytes= */ 0,
+                        /* waitMs= */ 0,
+                        /* leaseMs= */ 0,
+                        /* visibility= */ false),
+                0,
+                this);
     }
 
     /** Sends a receive to one partition, with this wait in place of the receive's own. */

@@ -86,8 +86,18 @@ public final class ReplySession {
         }
         // A view would keep the whole read buffer on the heap.
         ByteBuffer copy = MessageCopies.copy(message);
-        ShardEvent.Delivered event =
-                new ShardEvent.Delivered(requester.sender(), /* epoch= */ 0, /* previousTag= */ 0, requester.number(), /* count= */ 1, /* deliveryCount= */ 1, /* queueId= */ 0, /* timestampMs= */ 0, /* settledFrames= */ 0, null, copy);
+        ShardEvent.Delivered event = new ShardEvent.Delivered(
+                requester.sender(),
+                /* epoch= */ 0,
+                /* previousTag= */ 0,
+                requester.number(),
+                /* count= */ 1,
+                /* deliveryCount= */ 1,
+                /* queueId= */ 0,
+                /* timestampMs= */ 0,
+                /* settledFrames= */ 0,
+                null,
+                copy);
         return scope.shards.reply(
                         requester.origin(),
                         scope.principal.tenantId(),

@@ -261,7 +261,8 @@ public final class SessionScope {
         if (nowNs - nextUnackedNoticeNs >= 0) {
             nextUnackedNoticeNs = nowNs + UNACKED_NOTICE_EVERY_NS;
             flow.gate.awaitsUnacked();
-            link.throttled(new Throttling("unackedMessages", "tenant", /* waitMs= */ 0, /* tokensLeft= */ 0, /* perSecond= */ 0));
+            link.throttled(new Throttling(
+                    "unackedMessages", "tenant", /* waitMs= */ 0, /* tokensLeft= */ 0, /* perSecond= */ 0));
         }
     }
 

@@ -230,7 +230,8 @@ public final class AdapterConsumer {
      * Stops the deliveries permanently. The consumer keeps its unacked messages. Completes like {@link #setPrefetch}.
      */
     public Future<?> stop() {
-        return changePrefetch(new PrefetchRequest(/* count= */ 0, /* bytes= */ 1, /* grows= */ false, /* stops= */ true));
+        return changePrefetch(
+                new PrefetchRequest(/* count= */ 0, /* bytes= */ 1, /* grows= */ false, /* stops= */ true));
     }
 
     private Future<?> changePrefetch(PrefetchRequest requested) {

@@ -79,7 +79,8 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
      * long. The only other method that may publish for such a client is {@link #publishPatiently}.
      */
     public void publishOrRefuse(QueueAddress queue, ByteBuffer message, Outcome outcome) {
-        BufferedPublish publish = new BufferedPublish(outcome, queue.queue(), /* sequence= */ 0, /* reject= */ false, message);
+        BufferedPublish publish =
+                new BufferedPublish(outcome, queue.queue(), /* sequence= */ 0, /* reject= */ false, message);
         openBytes += publish.bufferedBytes();
         producers(BUFFER_LIMITS).publish(queue, "", publish);
     }
@@ -90,7 +91,9 @@ public final class AdapterPublisher implements BufferedPublishers.Callbacks {
      */
     public void publishPatiently(QueueAddress queue, ByteBuffer message, Outcome outcome) {
         producers(BUFFER_LIMITS);
-        publish(queue.group(), new BufferedPublish(outcome, queue.queue(), /* sequence= */ 0, /* reject= */ false, message));
+        publish(
+                queue.group(),
+                new BufferedPublish(outcome, queue.queue(), /* sequence= */ 0, /* reject= */ false, message));
     }
 
     public boolean isFull() {
