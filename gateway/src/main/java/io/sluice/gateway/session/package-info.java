@@ -1,7 +1,7 @@
 /**
  * The gateway's core behind {@code Operations}. Start with {@code Connection}: it logs a client in through
  * {@code Handshake}, and then has a {@code Session}, which passes each request to a sub-package. {@code LoopContext}
- * holds the connections of one event loop.
+ * contains the connections of one event loop.
  *
  * <p>Each sub-package imports only packages that precede it in this list:
  *

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * appends them in batches that move the cursor. After any failure, it drops its messages, pauses, and loads the cursor
  * again.
  *
- * <p><em>Invariants:</em> at most one step is under way. Between the stored cursor and {@link #position}, the source
+ * <p><em>Invariants:</em> at most one step is in flight. Between the stored cursor and {@link #position}, the source
  * has no message that the link must still copy. <em>Confined to:</em> one event loop.
  */
 final class LinkPartition implements AdapterAppender.Appended {
@@ -110,7 +110,7 @@ final class LinkPartition implements AdapterAppender.Appended {
         return phase == Phase.READABLE;
     }
 
-    /** Returns the offsets of the source that are neither copied nor held. */
+    /** Returns the offsets of the source that are neither copied nor buffered. */
     long unreadCount() {
         return Math.max(0, endOffset - (buffered == null ? position : buffered.offsetAfter(buffered.count())));
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The internal connection through which an active link copies, as a client of its reader. So the reader's rates, quotas
- * and memory apply to the reads and to the publishes. It polls for the partitions that have no messages under way. Any
+ * and memory apply to the reads and to the publishes. It polls for the partitions that have no messages in flight. Any
  * change of the link ends the session, and {@link LinkRunner} opens another.
  *
  * <p><em>Confined to:</em> one event loop.
@@ -298,7 +298,7 @@ final class LinkSession implements ClientLink, AdapterAppender.Listener {
         partitions.forEach(partition -> partition.notOpened(group, refusal));
     }
 
-    /** Ends the session. A batch that is under way may still be stored, together with its cursor. */
+    /** Ends the session. A batch that is in flight may still be stored, together with its cursor. */
     void end(String reason) {
         if (endReason == null) {
             endReason = reason;

@@ -96,8 +96,8 @@ public sealed interface ShardEvent extends Effect {
      *
      * @param subscription the subscription with which the gateway would subscribe to a further partition for this
      *     consumer
-     * @param unacked for a part of a merged consumer, the unacked messages that its client has received, by ascending tag.
-     *     The shard sends the messages after the last of these again
+     * @param unacked for a part of a merged consumer, the unacked messages that its client has received, by ascending
+     *     tag. The shard sends the messages after the last of these again
      */
     record Resumed(Subscribed consumer, SubscriptionSpec subscription, List<Unacked> unacked) implements ShardEvent {
         /**

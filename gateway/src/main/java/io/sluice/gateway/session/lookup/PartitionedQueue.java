@@ -55,7 +55,7 @@ public record PartitionedQueue(List<QueueRef> partitions, QueueOptions options) 
     }
 
     /**
-     * Returns whether the subscription certainly retains its messages without a consumer. That holds only for a
+     * Returns whether the subscription certainly retains its messages without a consumer. That is true only for a
      * subscription that the queue's definition declares. A temporary queue may delete itself, and any client may set an
      * expiry on a durable subscription that is not declared.
      */

@@ -324,7 +324,7 @@ final class PublishTarget {
 
     /**
      * Looks up a queue without the cache. A name without a definition is accepted as a temporary queue, which only its
-     * shard can check. In another group than the producer's, that holds only for a generated name.
+     * shard can check. In another group than the producer's, that is true only for a generated name.
      *
      * @param view null if the tenant is deleted
      */

@@ -3,7 +3,7 @@
  * receives; {@code SessionLoop} is its view of the event loop.
  *
  * <p>The other classes account for the session ({@code SessionHeap}, {@code OpenRequests},
- * {@code RequestsAwaitingTokens}), hold state that several parts use ({@code SessionStateClaims},
+ * {@code RequestsAwaitingTokens}), keep state that several parts use ({@code SessionStateClaims},
  * {@code WorkerLeases}), or encode the ids that clients see ({@code Handles}, {@code ConsumerIds}, {@code Receipts}).
  */
 @NullMarked

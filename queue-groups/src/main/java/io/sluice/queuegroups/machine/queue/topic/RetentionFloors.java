@@ -18,8 +18,8 @@ import java.util.TreeMap;
  *
  * <p>The floors are derived from the subscriptions, so no snapshot has them. This class has no state of its own.
  *
- * <p><em>Invariants:</em> between two commands, every floor is exact; otherwise a replica that has read a snapshot would
- * remove other messages. Within a command, a floor may be too low, but never too high while messages are removed.
+ * <p><em>Invariants:</em> between two commands, every floor is exact; otherwise a replica that has read a snapshot
+ * would remove other messages. Within a command, a floor may be too low, but never too high while messages are removed.
  *
  * @param due receives the time at which a list needs a tick, whenever its lowest floor changes
  */
