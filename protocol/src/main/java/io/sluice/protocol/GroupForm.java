@@ -55,6 +55,6 @@ public enum GroupForm implements Versioned {
                 return form;
             }
         }
-        throw new IllegalArgumentException("unknown queue group form " + wire);
+        throw new IllegalArgumentException("unknown queue type " + wire);
     }
 }

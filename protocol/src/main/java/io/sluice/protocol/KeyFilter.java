@@ -32,7 +32,7 @@ public final class KeyFilter {
         }
         List<String> words = words(filter);
         if (words.size() > MAX_WORDS) {
-            return "filter \"" + filter + "\" has " + words.size() + " words; the most are " + MAX_WORDS;
+            return "filter \"" + filter + "\" has " + words.size() + " words; the maximum is " + MAX_WORDS;
         }
         if (words.stream().filter(KeyFilter::isAnyWord).count() > MAX_ANY_WORDS) {
             return "filter \"" + filter + "\" has more than " + MAX_ANY_WORDS + " of \"*\"";

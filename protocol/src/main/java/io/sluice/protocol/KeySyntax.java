@@ -52,7 +52,7 @@ public enum KeySyntax {
         }
         List<String> words = words(filter);
         if (words.size() > (words.contains(anyWord) ? MAX_LEVELS_WITH_PLUS : MAX_LEVELS)) {
-            return "filter \"" + filter + "\" has " + words.size() + " levels; the most are " + MAX_LEVELS + ", or "
+            return "filter \"" + filter + "\" has " + words.size() + " levels; the maximum is " + MAX_LEVELS + ", or "
                     + MAX_LEVELS_WITH_PLUS + " with \"+\"";
         }
         return wildcardProblem(filter, words);
@@ -65,7 +65,7 @@ public enum KeySyntax {
         }
         List<String> words = MQTT.words(filter);
         return words.size() > MAX_SESSION_LEVELS
-                ? "the filter has " + words.size() + " levels; the most are " + MAX_SESSION_LEVELS
+                ? "the filter has " + words.size() + " levels; the maximum is " + MAX_SESSION_LEVELS
                 : MQTT.wildcardProblem(filter, words);
     }
 

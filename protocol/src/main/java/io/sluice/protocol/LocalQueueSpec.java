@@ -51,7 +51,7 @@ public record LocalQueueSpec(boolean exclusive, boolean autoDelete, long idleMs,
             return "idleMs must be 0 to " + MessageValidator.MAX_DURATION_MS + ", is " + idleMs;
         }
         if (note.length() > MAX_NOTE_CHARS || options.toBytes().length > MAX_OPTION_BYTES) {
-            return "a local queue has at most " + MAX_OPTION_BYTES + " bytes of options, and a note of "
+            return "a temporary queue has at most " + MAX_OPTION_BYTES + " bytes of options, and a note of "
                     + MAX_NOTE_CHARS + " characters";
         }
         for (QueueOption<?> option : QueueOption.ALL) {
@@ -60,7 +60,7 @@ public record LocalQueueSpec(boolean exclusive, boolean autoDelete, long idleMs,
                 return option + " must be " + least + " to " + MAX_NUMBER + ", is " + value;
             }
             if (OF_DEFINED_QUEUES.contains(option) && !options.get(option).equals(option.standard())) {
-                return "a local queue cannot have " + option + ": make the queue through the admin API";
+                return "a temporary queue cannot have " + option + ": create the queue through the admin API";
             }
         }
         String problem = combinationProblem();
@@ -70,7 +70,7 @@ public record LocalQueueSpec(boolean exclusive, boolean autoDelete, long idleMs,
     private @Nullable String combinationProblem() {
         GroupForm form = options.get(QueueOption.FORM);
         if (form != GroupForm.WORK && form != GroupForm.TOPIC) {
-            return "a local queue has form work or topic, not " + form;
+            return "the queue type (form) of a temporary queue must be work or topic, not " + form;
         }
         List<String> refused = OptionRules.refusedBy(form);
         if (options.get(QueueOption.PRIORITY)

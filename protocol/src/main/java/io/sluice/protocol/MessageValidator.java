@@ -125,7 +125,7 @@ public final class MessageValidator {
         if ((flags & MessageFormat.HAS_KEY) != 0) {
             int keyBytes = end - next < 2 ? MAX_KEY_BYTES + 1 : buffer.getShort(next) & 0xFFFF;
             if (keyBytes == 0 || keyBytes > MAX_KEY_BYTES || keyBytes > end - next - 2) {
-                return "key must have 1 to " + MAX_KEY_BYTES + " bytes and lie within the message";
+                return "the message key must have 1 to " + MAX_KEY_BYTES + " bytes and lie within the message";
             }
             next += 2 + keyBytes;
         }

@@ -21,7 +21,7 @@ public final class MessageWriter {
     /** The same for a gateway of another protocol. */
     public static @Nullable String problem(Message message, MessageBounds bounds) {
         if (ByteBufUtil.utf8Bytes(message.key()) > MessageValidator.MAX_KEY_BYTES) {
-            return "key is longer than " + MessageValidator.MAX_KEY_BYTES + " bytes";
+            return "the message key is longer than " + MessageValidator.MAX_KEY_BYTES + " bytes";
         }
         if (message.ttlMs() < 0 || message.ttlMs() > MessageValidator.MAX_DURATION_MS) {
             return "ttlMs is " + message.ttlMs() + ", allowed are 0 to " + MessageValidator.MAX_DURATION_MS;

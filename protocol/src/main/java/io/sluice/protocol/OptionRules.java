@@ -54,47 +54,47 @@ public final class OptionRules {
                     + " set it to '{default}'";
     private static final String IN_TOPIC =
             "topic {queue} cannot have {option}: its subscriptions share one order of messages;"
-                    + " take a queue of form 'work'";
+                    + " use a work queue";
     private static final String OVERTAKES =
             "{option} of queue {queue} lets later messages go first, which orderByKey forbids: set one of them";
 
     private static final List<FormRule> BY_FORM = List.of(
             refuses(
                     allBut(STREAM),
-                    "queue {queue} is no stream, so it has no maxAgeMs: use ttlMs, or form 'stream'",
+                    "queue {queue} is not a stream, so it has no maxAgeMs: use ttlMs, or set form to 'stream'",
                     MAX_AGE_MS),
             refuses(
                     allBut(STREAM),
-                    "queue {queue} is no stream, so it cannot be compacted: use form 'stream' or 'state'",
+                    "queue {queue} is not a stream, so it cannot be compacted: set form to 'stream' or 'state'",
                     COMPACT),
             refuses(
                     allBut(STREAM),
-                    "queue {queue} is no stream, so it has no keepUnacked: use form 'stream', or overflow 'reject'",
+                    "queue {queue} is not a stream, so it has no keepUnacked: set form to 'stream', or overflow to 'reject'",
                     KEEP_UNACKED),
             refuses(List.of(STREAM), IN_STREAM, TTL_MS, DELAY_MS, PRIORITY, FAIR_BY),
             refusesOverflow(
                     STREAM,
-                    "overflow of stream {queue} must be 'drop-oldest': acks make no room in a stream",
+                    "overflow of stream {queue} must be 'drop-oldest': acks do not remove messages from a stream",
                     "reject",
                     "dead-letter"),
             refuses(List.of(STATE), IN_STATE, TTL_MS, DELAY_MS, PRIORITY, FAIR_BY),
             refuses(List.of(STATE), IN_STATE, DEDUPE_HEADER, DEAD_LETTER_QUEUE, OVERFLOW, ORDER_BY),
-            refuses(allBut(TOPIC), "queue {queue} has keySyntax '{value}', so its form must be 'topic'", KEY_SYNTAX),
+            refuses(allBut(TOPIC), "queue {queue} has keySyntax '{value}', so it must be a topic: set form to 'topic'", KEY_SYNTAX),
             refuses(
                     List.of(WORK),
-                    "queue {queue} has form 'work': only a topic has subscriptions with names",
+                    "queue {queue} is a work queue: only a topic has subscriptions with names",
                     SUBSCRIPTIONS),
             refuses(
                     List.of(STATE),
-                    "queue {queue}: form 'state' has no selectors; choose keys with a filter",
+                    "queue {queue} is a state queue, so it has no selectors: choose message keys with a filter",
                     SELECTORS),
             refuses(
                     List.of(WORK, STATE),
-                    "queue {queue} is no topic or stream, so it has no modes: use consumerMode or orderByKey",
+                    "queue {queue} is not a topic or stream, so it has no modes: use consumerMode or orderByKey",
                     MODES),
             refuses(
                     allBut(WORK),
-                    "only form 'work' has a deadLetterExchange, or bounds 'ready': set them to '' and 'all'",
+                    "only a work queue has a deadLetterExchange, or bounds 'ready': set them to '' and 'all'",
                     DEAD_LETTER_EXCHANGE,
                     BOUNDS),
             refusesOverflow(
@@ -134,8 +134,7 @@ public final class OptionRules {
             excludes(
                     PRIORITY,
                     FAIR_BY,
-                    "queue {queue} has fairBy, so the turn of a message cannot follow from its priority:"
-                            + " set one of them"),
+                    "queue {queue} has fairBy, so it cannot also order messages by priority: set only one of them"),
             excludes(FAIR_BY, ORDER_BY_KEY, OVERTAKES),
             unpartitioned(CONSUMER_MODE, "each partition would choose its own consumer, so use orderByKey"),
             unpartitioned(DEAD_LETTER_EXCHANGE, "exchanges are in one shard, so use deadLetterQueue"),
@@ -146,7 +145,7 @@ public final class OptionRules {
                     set -> set.has(PARTITIONS)
                             && set.has(DEDUPE_HEADER)
                             && (!set.has(DEDUPE_SCOPE) || set.has(ORDER_BY)),
-                    "queue {queue} has partitions, which cannot see each other's repeats:"
+                    "queue {queue} has partitions, which cannot detect duplicates in each other:"
                             + " set dedupeScope to 'key', and use no orderBy"),
             new PairRule(
                     PRIORITY,

@@ -295,7 +295,7 @@ final class SelectorParser {
 
     private SelectorTerm condition(SelectorTerm term) {
         if (term.type() == Type.NUMBER || term.type() == Type.TEXT) {
-            throw tokens.error("the value before this is no condition; compare it with something");
+            throw tokens.error("the value before this is not a condition; compare it with something");
         }
         return term;
     }

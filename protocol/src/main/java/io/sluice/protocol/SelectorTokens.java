@@ -145,7 +145,7 @@ final class SelectorTokens {
             end++;
         }
         if (isInName(end)) {
-            throw error("no decimal number; put a text in single quotes");
+            throw error("expected a decimal number; put a text in single quotes");
         }
     }
 

@@ -31,7 +31,7 @@ public record TextMap(SortedMap<String, String> entries) {
         for (String line : text.split("\n")) {
             int equals = line.indexOf('=');
             if (equals < 0 && !text.isEmpty()) {
-                throw new IllegalArgumentException("no NAME=TEXT: " + line);
+                throw new IllegalArgumentException("expected NAME=TEXT: " + line);
             } else if (equals >= 0) {
                 entries.put(line.substring(0, equals), unescape(line.substring(equals + 1)));
             }

@@ -63,7 +63,7 @@ class SelectorTest {
             a =                     | at its end: expected a header
             a = NULL                | write IS NULL
             a + 1                   | no condition
-            a = 0x1F                | no decimal number
+            a = 0x1F                | expected a decimal number
             a = 1e999               | must fit a double
             content-type = 'json'   | a name with a hyphen in double quotes
             a LIKE 'x!' ESCAPE '!'  | ends with its escape character

@@ -69,9 +69,9 @@ final class ConnectorSurface {
 
     private void section(String owner, JsonObject section) {
         section.fieldNames().forEach(name -> surface.require(owner, name));
-        listAfter("there are ", refusalWith(section, "unknown", "?")).forEach(name -> {
+        listAfter("the settings are ", refusalWith(section, "unknown", "?")).forEach(name -> {
             surface.add(owner, name);
-            listAfter("is none of ", refusalWith(section, name, "?"))
+            listAfter("is not one of ", refusalWith(section, name, "?"))
                     .forEach(word -> surface.add(owner, name + ": " + word));
         });
     }

@@ -54,7 +54,7 @@ public record ConnectorSet(List<ConnectorRunner> runners) implements AutoCloseab
                                 : new JdbcSink(name, settings));
             case "mirror" -> new Mirror(name, settings, sluice);
             default ->
-                throw settings.wrong("type", "'" + settings.text("type") + "' is none of outbox, cdc, sink, mirror");
+                throw settings.wrong("type", "'" + settings.text("type") + "' is not one of outbox, cdc, sink, mirror");
         };
     }
 

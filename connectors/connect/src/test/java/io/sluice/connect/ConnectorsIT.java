@@ -243,7 +243,7 @@ final class ConnectorsIT {
         assertThat(check("g/rows", "g/topic")).contains("cannot be read as a stream");
         assertThat(check("mode:", "positions: topic, mode:")).contains("--set form=state");
         assertThat(check("mode: insert, columns: {", "form: work, columns: {id: key, "))
-                .contains("is no work queue");
+                .contains("is not a work queue");
         assertThat(sql(jdbc, "SHOW TABLES")).hasSize(1);
     }
 

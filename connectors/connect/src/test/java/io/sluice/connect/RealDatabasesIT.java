@@ -113,7 +113,7 @@ final class RealDatabasesIT {
                             "SELECT slot_name FROM pg_replication_slots WHERE confirmed_flush_lsn >= '" + lsn + "'"))
                     .contains("sluice_typed"));
             sql(jdbc, "TRUNCATE typed");
-            eventually(() -> assertThat(both.statuses().get(0).summary()).contains("keeps rows"));
+            eventually(() -> assertThat(both.statuses().get(0).summary()).contains("still has the rows of the truncated table"));
         }
         eventually(() -> sql(jdbc, "SELECT pg_drop_replication_slot('sluice_typed')"));
         try (ConnectorSet again = rig.start(capture)) {

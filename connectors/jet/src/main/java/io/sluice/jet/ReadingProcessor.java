@@ -137,7 +137,7 @@ final class ReadingProcessor extends AbstractProcessor {
         return start == null || lastOffset == 0 || refusal.code() != ErrorCode.FORBIDDEN
                 ? refusal
                 : new JetException(queue + " cannot be read from offset " + lastOffset + " (" + refusal.getMessage()
-                        + "): if it was made again or went back in time, submit a new job");
+                        + "): if the stream was recreated or went back in time, submit a new job");
     }
 
     /** Each subscription begins with the last message that was emitted. */
@@ -151,7 +151,7 @@ final class ReadingProcessor extends AbstractProcessor {
 
     private JetException replaced() {
         return new JetException(queue + " has another message at offset " + lastOffset
-                + " than before, so it was made again or went back in time: submit a new job");
+                + " than before, so the stream was recreated or went back in time: submit a new job");
     }
 
     /** An aborted transaction leaves a gap that is no loss. */
@@ -193,7 +193,7 @@ final class ReadingProcessor extends AbstractProcessor {
 
     private void take(Delivery next) {
         if (start != null && next.offset() == 0) {
-            throw new JetException(queue + " is no stream: change its form, or use SluiceJet.queue for a work queue");
+            throw new JetException(queue + " is not a stream: change its queue type (the option form), or use SluiceJet.queue for a work queue");
         } else if (start != null && lastOffset > 0 && next.offset() > lastOffset + 1) {
             MemberClient.restartable(() -> checkGapBefore(next.offset()));
         }

@@ -76,7 +76,7 @@ final class RestoredStagesIT {
         third.restoreFromSnapshot(saved.getKey(), saved.getValue());
         assertThatThrownBy(() -> read(third, 1))
                 .isInstanceOf(JetException.class)
-                .hasMessageContaining("made again");
+                .hasMessageContaining("was recreated");
     }
 
     /** @param checkpoint as it was before the first transaction, or before it was made */

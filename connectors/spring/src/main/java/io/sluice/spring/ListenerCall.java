@@ -144,7 +144,7 @@ final class ListenerCall implements ListHandler {
     private void forward(Delivery received, Message message) {
         if (sendTo.isEmpty()) {
             LOG.warn(
-                    "The result of {} is dropped, since the message is no request: name a queue with @SendTo",
+                    "The result of {} is dropped, since the message is not a request: name a queue with @SendTo",
                     invocable);
         } else {
             Message result = keepKey && message.key().isEmpty() ? message.withKey(received.key()) : message;

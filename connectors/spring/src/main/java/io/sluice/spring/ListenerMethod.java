@@ -28,7 +28,7 @@ record ListenerMethod(Object bean, Method method, SluiceListener settings) {
         if (settings.concurrency() < 1 || settings.batchSize() < 0) {
             problem = "concurrency must be 1 or more, and batchSize 0 or more";
         } else if (settings.batchSize() > 0 && result != void.class) {
-            problem = "with a batchSize it must return void: answer each message with Delivery.reply";
+            problem = "with a batchSize it must return void: reply to each message with Delivery.reply";
         } else if (!CompletionStage.class.isAssignableFrom(result)
                 && (Flow.Publisher.class.isAssignableFrom(result)
                         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null)) {

@@ -65,7 +65,7 @@ public record OfflineConsumerGroups(List<ShardMachine> shards) {
                 Map<String, String> change = clamp(stored, endOf);
                 if (!change.isEmpty()) {
                     lines.add("consumer group " + id + " of " + group.name() + " is beyond the end in " + change.size()
-                            + " of its partitions: it goes on at their ends");
+                            + " of its partitions: it continues at their ends");
                 }
                 return change;
             });

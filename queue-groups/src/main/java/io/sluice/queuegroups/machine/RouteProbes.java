@@ -22,7 +22,7 @@ public final class RouteProbes {
     public static RouteProbe.Result run(ShardMachine machine, RouteProbe probe) {
         GroupMachine group = machine.mutableGroups().find(probe.groupId());
         if (group == null) {
-            return RouteProbe.Result.refused("the group is being made or moved: try again", 0);
+            return RouteProbe.Result.refused("the queue group is being created or moved: try again", 0);
         }
         RouteSearch search =
                 RouteSearch.probe(group.queues().exchanges(), Routing.to(probe.exchange()), probe.message());

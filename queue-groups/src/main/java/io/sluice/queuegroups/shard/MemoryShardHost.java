@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemoryShardHost {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryShardHost.class);
-    static final String NO_LEADER = "the queue group's shard does not lead here; retry";
+    static final String NO_LEADER = "this node is not the leader of the queue group's shard; retry";
 
     private final ShardReplica home;
     private final NodeParts node;
@@ -131,7 +131,7 @@ final class MemoryShardHost {
 
     private void drop() {
         if (memoryShard != null) {
-            LOG.info("shard {} no longer leads here: its groups in memory lose their messages", home.shard());
+            LOG.info("this node is no longer the leader of shard {}: its in-memory queue groups lose their messages", home.shard());
             memoryShard.close();
             memoryShard = null;
             heldBytes.set(0);

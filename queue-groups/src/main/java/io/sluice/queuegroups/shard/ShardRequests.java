@@ -99,7 +99,7 @@ final class ShardRequests {
         } else if (body instanceof ShardAsk.Versions) {
             message.reply(node.env().allowedVersion().getAsInt());
         } else if (!leader.leads()) {
-            message.fail(ErrorCode.UNAVAILABLE.wire(), "shard " + replica.shard() + " does not lead here");
+            message.fail(ErrorCode.UNAVAILABLE.wire(), "this node is not the leader of shard " + replica.shard());
         } else if (body instanceof ShardAsk.Asking asking) {
             responses.answer(asking, message);
         } else if (body instanceof ShardAsk.Define define) {
@@ -202,7 +202,7 @@ final class ShardRequests {
     private void applied(ShardCommand command, @Nullable Throwable failure, Promise<Long> logged) {
         Effect response = internalResponses.remove(command.sender());
         if (failure != null) {
-            logged.fail(refusal(ErrorCode.UNAVAILABLE, "could not be logged now"));
+            logged.fail(refusal(ErrorCode.UNAVAILABLE, "the command could not be written to the shard's log now"));
         } else if (response instanceof ShardEvent.Failed refused) {
             logged.fail(refusal(refused.code(), refused.message()));
         } else if (response instanceof ShardEvent.Decided decided) {

@@ -173,7 +173,7 @@ class StateQueueTest {
     @Test
     void selectorsOffsetsAndTooManySubscriptionsAreRefused() {
         define(Map.of());
-        assertThat(refusal(NAMED.withWhere("a = 1"))).contains("choose keys with a filter");
+        assertThat(refusal(NAMED.withWhere("a = 1"))).contains("choose message keys with a filter");
         assertThat(refusal(NAMED.withStart(StartPosition.offset(4)))).contains("keeps no history");
         h.apply(IntStream.range(2_000, 3_000)
                 .mapToObj(sender -> h.subscribe(sender, QUEUE, 1))

@@ -106,7 +106,7 @@ class WrongInputIT {
                 "{'groups':[{'name':'a','queues':[{'name':'b','priority':true,'orderByKey':true}]}]}"
                         + " | groups[0].queues[0].priority | which orderByKey forbids",
                 "{'groups':[{'name':'a','queues':[{'name':'b','priority':true,'fairBy':'key'}]}]}"
-                        + " | groups[0].queues[0].priority | set one of them",
+                        + " | groups[0].queues[0].priority | set only one of them",
                 "{'keys':[{'name':'a'}]} | keys[0].permissions | is missing",
                 "{'keys':[{'name':'a','permissions':[]}]} | keys[0].permissions | too few items",
                 "{'keys':[{'name':'a','permissions':[7]}]} | keys[0].permissions[0] | must be of type string",

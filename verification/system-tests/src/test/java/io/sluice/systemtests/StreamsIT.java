@@ -188,8 +188,8 @@ class StreamsIT {
             value = {
                 "new | {'form':'stream','ttlMs':5} | cannot have ttlMs",
                 "new | {'form':'stream','maxMessages':0} | would grow without end",
-                "new | {'form':'stream','overflow':'reject'} | acks make no room",
-                "new | {'maxAgeMs':5} | is no stream",
+                "new | {'form':'stream','overflow':'reject'} | acks do not remove messages",
+                "new | {'maxAgeMs':5} | is not a stream",
                 "new | {'defaultSubscription':'a b'} | defaultSubscription",
                 "dead | {'form':'stream'} | another deadLetterQueue",
                 "history | {'form':'work'} | set defaultSubscription"

@@ -26,8 +26,8 @@ record CaptureCheckpoint(CapturePosition position, long beat, long seq, boolean 
             WalMark wal = new WalMark(Long.parseLong(words[0]), 0, Long.parseLong(words[1]));
             return new CaptureCheckpoint(new CapturePosition(wal, Map.of(), List.of()), 0, 0, false);
         } catch (JsonProcessingException | NumberFormatException e) {
-            throw new ConnectorProblem("its checkpoint is damaged, or from a newer release: run that release, or"
-                    + " delete the connector's row in sluice_positions to start anew");
+            throw new ConnectorProblem("the connector's checkpoint is damaged, or from a newer release: run that release, or"
+                    + " delete the connector's row in sluice_positions to start again");
         }
     }
 

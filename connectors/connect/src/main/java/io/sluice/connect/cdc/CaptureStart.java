@@ -70,7 +70,7 @@ record CaptureStart(Tenure tenure, SourceTables source) {
         } else if (!asked && !slot.exists() && new EarlierCheckpoints(tenure, source.spec()).exist()) {
             LoggerFactory.getLogger(CaptureStart.class)
                     .warn(
-                            "{}: it has run before, but the database has neither its position nor its slot:"
+                            "{}: the connector has run before, but the database has neither its position nor its slot:"
                                     + " a snapshot replaces all rows of the copies",
                             source.spec().name());
             need = one ? SnapshotNeed.ROWS : need;

@@ -122,7 +122,7 @@ final class ChangeBatcher {
                 && QueueProbes.isState(tenure.client(), spec.queue())) {
             tenure.status()
                     .warn("the state queue " + spec.queue()
-                            + " keeps rows that the table has lost, unless you have purged it: purge it, and run "
+                            + " still has the rows of the truncated table, unless you have purged it: purge the queue, and run "
                             + ChangeLayout.askForSnapshot(spec.name()));
         }
         entries.add(entry);
@@ -205,7 +205,7 @@ final class ChangeBatcher {
             String advice = oversize.advice();
             if (advice == null) {
                 LOG.warn(
-                        "{}: left out a version of {} that is too large; the present one follows",
+                        "{}: left out a version of {} that is too large; its current version follows",
                         spec.name(),
                         entries.remove(0).message().key());
                 return;

@@ -70,7 +70,7 @@ record SnapshotPublisher(Tenure tenure, SourceTables source, ChangeBatcher batch
     private void giveWay(PgSnapshot snapshot, boolean waiting) throws SQLException {
         if (waiting && snapshot.blocks(tenure.database())) {
             throw new SQLException(
-                    "the snapshot was stuck, and has given way to a statement that needs its table", "40000");
+                    "the snapshot was stuck, and was cancelled because it blocked a statement on its table", "40000");
         }
     }
 

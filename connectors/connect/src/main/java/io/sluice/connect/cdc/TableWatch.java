@@ -65,7 +65,7 @@ final class TableWatch {
                 publisher.publish(batcher.position().tables(), oversized.problems(tenure, batcher.position()));
         choice.paused().forEach((table, cause) -> {
             if (batcher.position().isUnfinished(table)) {
-                throw new ConnectorProblem("the snapshot of " + table + " has begun, and cannot go on: " + cause);
+                throw new ConnectorProblem("the snapshot of " + table + " has begun, and cannot continue: " + cause);
             }
         });
         catalog = choice.captured();
@@ -127,7 +127,7 @@ final class TableWatch {
         } else {
             SnapshotNeed found = old.compare(session, catalog, table, many);
             if (found != SnapshotNeed.NONE) {
-                require(name, found, "was altered in a way that has no events");
+                require(name, found, "was altered in a way that produces no change events");
                 snapshotLsn = PgQueries.endOfWal(session);
                 now = now.with(old.need().or(found));
             } else if (many

@@ -80,7 +80,7 @@ record MirrorSettings(
         for (String entry : settings.texts(setting)) {
             if (!Names.isValidQueue(entry.replace('*', 'x'))) {
                 throw settings.wrong(
-                        setting, "'" + entry + "' is no name or pattern of a queue: write it without its group");
+                        setting, "'" + entry + "' is not a name or pattern of a queue: write it without its group");
             }
         }
         return settings.texts(setting);

@@ -105,7 +105,7 @@ final class SiteApi {
         }
         if (!view.path("form").asText().equals("stream")) {
             throw new ConnectorProblem(
-                    "the " + side + "'s " + address(queue) + " is no stream: give it the form stream, or exclude it");
+                    "the " + side + "'s " + address(queue) + " is not a stream: set its option form to stream, or exclude it");
         }
         return StreamInfo.of(view, side + "'s " + address(queue));
     }
@@ -220,7 +220,7 @@ final class SiteApi {
             return context;
         } catch (IOException | GeneralSecurityException e) {
             throw new ConnectorProblem(
-                    "tlsTrust of the " + side + ": " + address.trust() + " is no readable PEM file with certificates");
+                    "tlsTrust of the " + side + ": " + address.trust() + " is not a readable PEM file with certificates");
         }
     }
 }

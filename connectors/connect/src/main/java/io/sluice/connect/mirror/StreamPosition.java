@@ -29,7 +29,7 @@ record StreamPosition(long startedMs, List<PartitionPosition> partitions) {
     static StreamPosition parse(String text) {
         List<String> parts = List.of(text.split(","));
         if (!parts.get(0).equals(LAYOUT)) {
-            throw new ConnectorProblem("its position was stored by a newer release: run that release");
+            throw new ConnectorProblem("the mirror's position was stored by a newer release: run that release");
         }
         return new StreamPosition(
                 Long.parseLong(parts.get(1)),

@@ -81,7 +81,7 @@ public final class PublishProbe {
 
     private static ConnectorProblem silent(String positions) {
         return new ConnectorProblem(
-                positions + " did not answer within " + WAIT_SECONDS + " s: if it is paused, resume it");
+                positions + " did not respond within " + WAIT_SECONDS + " s: if it is paused, resume it");
     }
 
     private static void await(SluiceClient client, CompletableFuture<?> outcome)

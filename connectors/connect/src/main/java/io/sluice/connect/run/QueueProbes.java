@@ -35,7 +35,7 @@ public final class QueueProbes {
     public static void requireQueue(SluiceClient client, String queue) {
         SluiceException refusal = refusal(client, queue, probe());
         if (refusal != null && refusal.code() == ErrorCode.NOT_FOUND) {
-            throw new ConnectorProblem("there is no queue " + queue + ": make it with `sluice queue put`");
+            throw new ConnectorProblem("there is no queue " + queue + ": create it with `sluice queue put`");
         }
     }
 
@@ -55,7 +55,7 @@ public final class QueueProbes {
     public static void requireStream(SluiceClient client, String queue) {
         SluiceException refusal = refusal(client, queue, probe().withSeek(StartPosition.LATEST));
         if (refusal != null) {
-            throw new ConnectorProblem(queue + " cannot be read as a stream; if it is none, set the sink's form ("
+            throw new ConnectorProblem(queue + " cannot be read as a stream; if it has another queue type, name that type in the sink's setting form ("
                     + refusal.getMessage() + ")");
         }
     }
@@ -82,7 +82,7 @@ public final class QueueProbes {
     /** In another form, a consumer without a subscription would miss all that comes while it is away. */
     public static void requireWork(SluiceClient client, String queue) {
         if (refusal(client, queue, probe()) == null) {
-            throw new ConnectorProblem(queue + " is no work queue: correct the sink's form");
+            throw new ConnectorProblem(queue + " is not a work queue: name its queue type in the sink's setting form");
         }
     }
 
@@ -95,7 +95,7 @@ public final class QueueProbes {
     static void requirePositions(SluiceClient client, String queue) {
         if (!isState(client, queue)) {
             SluiceException refusal = refusal(client, queue, probe());
-            throw new ConnectorProblem("positions need a state queue that the key may consume. Check the"
+            throw new ConnectorProblem("positions need a state queue that the API key may consume. Check the"
                     + " connector's queue group and its setting positions; if nothing else uses that queue:"
                     + " `sluice queue put " + queue
                     + " --set form=state`" + (refusal == null ? "" : " (" + refusal.getMessage() + ")"));
@@ -104,7 +104,7 @@ public final class QueueProbes {
         String group = QueueAddress.of(queue).group();
         try (Publisher unused = client.publisher(group)) {
             if (client.durability(group) == Durability.MEMORY) {
-                throw new ConnectorProblem("group " + group + " is in memory and can lose positions: use one on disk");
+                throw new ConnectorProblem("queue group " + group + " is in memory and can lose positions: use a queue group on disk");
             }
         }
     }

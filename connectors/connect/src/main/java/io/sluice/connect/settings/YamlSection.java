@@ -71,7 +71,7 @@ public final class YamlSection {
                 // Without a space after its colon, a password is part of the name.
                 throw at(
                         required(name).getStartMark(),
-                        name.replaceFirst("[:=].*", "") + ": is not known here; there are " + String.join(", ", known));
+                        name.replaceFirst("[:=].*", "") + ": is not a known setting here; the settings are " + String.join(", ", known));
             }
         }
     }
@@ -100,7 +100,7 @@ public final class YamlSection {
     public String choice(String name, String... choices) {
         String value = text(name, choices[0]).toLowerCase(Locale.ROOT);
         if (!List.of(choices).contains(value)) {
-            throw wrong(name, "'" + value + "' is none of " + String.join(", ", choices));
+            throw wrong(name, "'" + value + "' is not one of " + String.join(", ", choices));
         }
         return value;
     }

@@ -93,7 +93,7 @@ final class ColumnValues {
                     ? array(BodyParser.json(whole(text).getBytes(StandardCharsets.UTF_8)))
                     : scaled(whole(text));
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            throw new Misfit("column " + column.name() + ": '" + shown(text) + "' is no " + column.typeName());
+            throw new Misfit("column " + column.name() + ": '" + shown(text) + "' is not a valid " + column.typeName());
         }
     }
 

@@ -179,7 +179,7 @@ final class SchemaReplay implements StreamWatch.Policy {
             tenure.status()
                     .failed(
                             ConnectorStatus.Phase.FAILING,
-                            cause + ". The sink goes on at the next snapshot, which must fit the stream's retention: "
+                            cause + ". The sink continues at the next snapshot, which must fit the stream's retention: "
                                     + NEW_SNAPSHOT);
         }
     }

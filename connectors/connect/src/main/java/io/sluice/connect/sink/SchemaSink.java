@@ -56,7 +56,7 @@ public final class SchemaSink implements TableConnector, CopyTarget {
         QueueProbes.requireUndivided(client, spec.queue());
         if (!QueueProbes.canSeek(client, spec.queue(), 1)) {
             throw new ConnectorProblem(
-                    spec.queue() + " must be a stream that the key may consume: check the key, or `sluice queue put "
+                    spec.queue() + " must be a stream that the API key may consume: check the API key, or run `sluice queue put "
                             + spec.queue() + " --set form=stream`");
         }
     }

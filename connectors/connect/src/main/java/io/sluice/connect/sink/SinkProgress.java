@@ -98,7 +98,7 @@ final class SinkProgress implements StreamWatch.Policy {
     public void missing(String cause) {
         if (!settings.skipMissing()) {
             throw new ConnectorProblem(
-                    cause + ": raise its retention, and set skipMissing: true to go on without what is gone");
+                    cause + ": raise its retention, and set skipMissing: true to continue without the missing messages");
         }
         tenure.status().warn("skipped messages that " + spec.queue() + " no longer had");
         LOG.warn("{}: {}", spec.name(), cause);

@@ -40,9 +40,9 @@ record SinkSettings(
                 settings.choice("truncate", "auto", "follow", "skip").toUpperCase(Locale.ROOT));
         if (mode == Mode.INSERT && !form.equals("stream")) {
             throw settings.wrong(
-                    "mode", "only a stream has the offsets to insert each message once: use one, or upsert");
+                    "mode", "only a stream has the offsets to insert each message once: use a stream, or the mode upsert");
         } else if (truncate == Truncation.FOLLOW && !form.equals("stream")) {
-            throw settings.wrong("truncate", "only a stream keeps a truncation in order with all rows: use one");
+            throw settings.wrong("truncate", "only a stream keeps a truncation in order with all rows: use a stream");
         }
         YamlSection mapping = settings.section("columns");
         Map<String, String> columns = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ record SinkSettings(
             columns.put(column, mapping.text(column));
         }
         if (columns.isEmpty()) {
-            throw settings.wrong("columns", "name at least one");
+            throw settings.wrong("columns", "name at least one column");
         }
         return new SinkSettings(
                 mode,

@@ -22,7 +22,7 @@ record StreamMark(long offset, long checksum, long count) {
 
     static StreamMark parse(String text) {
         if (!text.matches("(\\d{1,18}( -?\\d{1,18})*)?")) {
-            throw new ConnectorProblem("'" + text + "' in sluice_positions is no position: set reached to the offset"
+            throw new ConnectorProblem("'" + text + "' in sluice_positions is not a position: set reached to the offset"
                     + " of the last message that the table has");
         }
         return new StreamMark(word(text, 0, 0), word(text, 1, -1), word(text, 2, 0));

@@ -48,7 +48,7 @@ interface ValuePath {
                         Instant.ofEpochMilli(message.delivery().timestampMs()).toString();
             default ->
                 throw new IllegalArgumentException(
-                        "'" + text + "' is none of $.FIELD, xpath:PATH, header:NAME, key, body, offset, timestamp");
+                        "'" + text + "' is not one of $.FIELD, xpath:PATH, header:NAME, key, body, offset, timestamp");
         };
     }
 
@@ -60,7 +60,7 @@ interface ValuePath {
 
     private static ValuePath json(String text) {
         if (!JSON_STEP.matcher(text).replaceAll("").equals("$")) {
-            throw new IllegalArgumentException("'" + text + "' is no path such as $.items[0].price or $['first name']");
+            throw new IllegalArgumentException("'" + text + "' is not a path such as $.items[0].price or $['first name']");
         }
         JsonPointer path = JsonPointer.empty();
         for (Matcher step = JSON_STEP.matcher(text); step.find(); ) {
@@ -82,7 +82,7 @@ interface ValuePath {
         try {
             path = XPathFactory.newDefaultInstance().newXPath().compile(text);
         } catch (XPathExpressionException e) {
-            throw new IllegalArgumentException("'" + text + "' is no XPath 1.0: " + e.getMessage(), e);
+            throw new IllegalArgumentException("'" + text + "' is not valid XPath 1.0: " + e.getMessage(), e);
         }
         return message -> {
             try {

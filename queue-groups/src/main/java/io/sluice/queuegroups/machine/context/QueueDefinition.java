@@ -235,7 +235,7 @@ public record QueueDefinition(
             throw new MalformedCommandException("a mode of queue " + queueId + " is unknown");
         }
         if (negative) {
-            throw new MalformedCommandException("a bound of queue " + queueId + " is negative");
+            throw new MalformedCommandException("a limit of queue " + queueId + " is negative");
         }
     }
 

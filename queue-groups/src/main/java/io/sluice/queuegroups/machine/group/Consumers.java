@@ -327,7 +327,7 @@ public final class Consumers {
 
     /** Returns the event that tells a gateway that its consumer no longer exists. */
     public static Effect unknownConsumer(long sender, int epoch) {
-        String message = "the shard gave this consumer up while its gateway was out of reach; subscribe again";
+        String message = "the shard closed this consumer while its gateway was unreachable; subscribe again";
         return new ShardEvent.ConsumerClosed(sender, epoch, ErrorCode.UNAVAILABLE, message);
     }
 

@@ -177,7 +177,7 @@ final class DeclareCommands {
             context.fail(
                     command,
                     ErrorCode.FORBIDDEN,
-                    "the key needs the permission manage to make queue " + declare.name());
+                    "the API key needs the permission manage to create queue " + declare.name());
         } else if (problem != null) {
             context.fail(command, ErrorCode.BAD_FRAME, problem);
         } else if (declare.spec().exclusive() && ownerId == 0) {
@@ -189,14 +189,14 @@ final class DeclareCommands {
                     declare.room() < MAX_TEMPORARY_QUEUES || temporaryQueues.size() < MAX_TEMPORARY_QUEUES
                             ? "quota 'queues' leaves room for " + declare.room()
                                     + " local queues: delete queues, or raise the limit"
-                            : "a queue group has at most " + MAX_TEMPORARY_QUEUES + " local queues: delete some");
+                            : "a queue group has at most " + MAX_TEMPORARY_QUEUES + " temporary queues: delete some");
         } else if (SessionStateCommands.lacksMemory(command)) {
             context.fail(command, ErrorCode.QUOTA_EXCEEDED, SessionStateCommands.NO_MEMORY);
         } else if (queues.find(queueId) != null) {
             context.fail(
                     command,
                     ErrorCode.ALREADY_EXISTS,
-                    "another queue has the hash of " + declare.name() + ": take another name");
+                    "another queue has the hash of " + declare.name() + ": choose another name");
         } else {
             QueueDefinition definition = new QueueDefinition(
                     0, queueId, 0, declare.name(), declare.spec().options());
@@ -222,7 +222,7 @@ final class DeclareCommands {
             context.fail(
                     command,
                     ErrorCode.FORBIDDEN,
-                    "queue " + queue.definition().name() + " is no work queue: purge it through the admin API");
+                    "queue " + queue.definition().name() + " is not a work queue: purge it through the admin API");
             return;
         }
         long outboxCount = context.shard().has(FormatFeature.KEPT_RESULTS)
@@ -250,7 +250,7 @@ final class DeclareCommands {
             context.fail(
                     command,
                     ErrorCode.FORBIDDEN,
-                    "the key needs the permission manage to delete queue " + declare.name());
+                    "the API key needs the permission manage to delete queue " + declare.name());
         } else if ((declare.conditions() & DeclareAction.IF_UNUSED) != 0 && stats.consumers() > 0) {
             context.fail(command, ErrorCode.ALREADY_EXISTS, "queue " + declare.name() + " is in use");
         } else if (ifEmpty && waitingCount(queue, stats) > 0

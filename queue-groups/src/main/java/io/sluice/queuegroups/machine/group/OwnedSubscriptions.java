@@ -163,7 +163,7 @@ final class OwnedSubscriptions {
         if (wanted.id >= 0) {
             refuse.accept(
                     ErrorCode.ALREADY_EXISTS,
-                    "subscription " + wanted.name + " was not made by this session: delete it");
+                    "subscription " + wanted.name + " was not created by this session: delete it");
             return false;
         }
         List<String> names = sessionState.subscriptions.stream()

@@ -373,10 +373,10 @@ final class Producers implements IdleProducers {
 
     private String limitMessage() {
         String limit = isTenantAtLimit()
-                ? "the tenant's producers take the " + context.limits().maxProducerBytesPerTenant()
-                        + " bytes that they may (groups.maxProducerBytesPerTenant)"
-                : "the queue group has the " + byName.size()
-                        + " producers that it may have (groups.maxProducersPerGroup)";
+                ? "the tenant's producers have reached their limit of " + context.limits().maxProducerBytesPerTenant()
+                        + " bytes (groups.maxProducerBytesPerTenant)"
+                : "the queue group has reached its limit of " + byName.size()
+                        + " producers (groups.maxProducersPerGroup)";
         return limit + " and all of them are open: close some";
     }
 

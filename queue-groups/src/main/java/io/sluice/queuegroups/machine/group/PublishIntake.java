@@ -179,7 +179,7 @@ record PublishIntake(GroupContext context, Queues queues) {
             outcomes.reject(
                     count,
                     ErrorCode.THROTTLED,
-                    "as many ids of messages are remembered as the tenant may have ("
+                    "the tenant has reached its limit of message ids for deduplication ("
                             + context.limits().maxDedupeIdsPerTenant()
                             + "): publish more slowly, or lower dedupeWindowMs of"
                             + " queue " + queue.definition().name());

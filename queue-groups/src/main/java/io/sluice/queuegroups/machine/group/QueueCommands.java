@@ -87,7 +87,7 @@ final class QueueCommands {
             stream.changeStream(list -> respond(command, list.truncate(truncate.offset(), releases)));
             queues.scheduler().touch(stream);
         } else {
-            refuse(command, "the stream was deleted, or has another form now");
+            refuse(command, "the stream was deleted, or has another queue type now");
         }
     }
 

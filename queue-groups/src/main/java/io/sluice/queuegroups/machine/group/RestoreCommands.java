@@ -64,6 +64,6 @@ record RestoreCommands(GroupContext context, Queues queues, Producers producers)
     }
 
     private void refuseQueue(CommandReader command) {
-        context.fail(command, ErrorCode.NOT_FOUND, "there is no such queue of form work");
+        context.fail(command, ErrorCode.NOT_FOUND, "the queue does not exist, or is not a work queue");
     }
 }

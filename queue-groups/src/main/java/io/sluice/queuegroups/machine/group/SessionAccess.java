@@ -89,7 +89,7 @@ record SessionAccess(
         if (acquires && !pruneAndCheckCapacity(sessionState)) {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
-                    "a presence owns at most " + MAX_SUBSCRIPTIONS + " subscriptions: delete one");
+                    "a client's session state owns at most " + MAX_SUBSCRIPTIONS + " subscriptions: delete one");
             return null;
         }
         if (sessionStates.hasSessionLists() && !sessionStates.owned.openSession(sessionState, existing, spec, refuse)) {

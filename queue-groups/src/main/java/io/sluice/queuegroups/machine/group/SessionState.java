@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionState {
     private static final String FULL_MESSAGE =
-            "a presence keeps at most " + PresenceState.MAX_BYTES + " bytes: remove entries";
+            "a client's session state stores at most " + PresenceState.MAX_BYTES + " bytes: remove entries";
     private static final int HEAP_BYTES = 512;
     private static final int ITEM_HEAP_BYTES = 136;
 
@@ -180,7 +180,7 @@ final class SessionState {
         if (isConsumerGroup() && shard.has(FormatFeature.KAFKA)) {
             return fits(entries, ConsumerGroupEntries.MAX_BYTES)
                     ? null
-                    : "a consumer group keeps at most " + ConsumerGroupEntries.MAX_BYTES + " bytes: delete offsets";
+                    : "a consumer group stores at most " + ConsumerGroupEntries.MAX_BYTES + " bytes: delete offsets";
         }
         if (!shard.has(FormatFeature.SESSION_LINES)) {
             return fits(entries, PresenceState.MAX_BYTES) ? null : FULL_MESSAGE;

@@ -76,13 +76,13 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
                     ErrorCode.QUOTA_EXCEEDED,
                     Advice.DELETE_SESSIONS.after(
                             "a queue group has at most " + MAX_COUNT
-                                    + " presences: delete sessions, or let them expire",
+                                    + " session states: delete sessions, or let them expire",
                             context.shard()));
         } else if (claim.willCount() > 0 && !context.shard().hasOverdraft()) {
             context.fail(
                     command,
                     ErrorCode.QUOTA_EXCEEDED,
-                    StateHeap.refusal("connect without a will, consume messages, delete kept sessions"));
+                    StateHeap.refusal("connect without a will, consume messages, delete persistent sessions"));
         } else if (existing == null
                 && lacksMemory(command)
                 && (claim.expiryMs() > 0 || !context.shard().hasOverdraft())) {
@@ -180,7 +180,7 @@ record SessionStateCommands(GroupContext context, SessionStates sessionStates, T
         long id = EndSessionStateCommand.read(command.payload()).sessionStateId();
         SessionState sessionState = sessionStates.find(id);
         if (sessionState == null) {
-            context.fail(command, ErrorCode.NOT_FOUND, "there is no presence " + id);
+            context.fail(command, ErrorCode.NOT_FOUND, "there is no session state " + id);
         } else {
             sessionStates.disconnect(
                     sessionState, ErrorCode.NOT_FOUND, "the session was deleted through the admin API");

@@ -213,7 +213,7 @@ public final class Moves implements MoveQueries {
         }
         GroupMachine group = group(command);
         if (group == null) {
-            return new Refusal(ErrorCode.NOT_FOUND, "the queue group is not here");
+            return new Refusal(ErrorCode.NOT_FOUND, "the queue group is not in this shard");
         }
         if (group.quarantinedIndex() != 0) {
             return new Refusal(ErrorCode.FORBIDDEN, group.quarantineNotice());
@@ -393,8 +393,8 @@ public final class Moves implements MoveQueries {
         if (groups.find(groupId) != null) {
             return movedAway.contains(groupId)
                     ? new Refusal(
-                            ErrorCode.UNAVAILABLE, "what the queue group left here is still being released; retry")
-                    : new Refusal(ErrorCode.ALREADY_EXISTS, "the queue group is here");
+                            ErrorCode.UNAVAILABLE, "this shard is still releasing the storage from the queue group's last move; retry")
+                    : new Refusal(ErrorCode.ALREADY_EXISTS, "the queue group is already in this shard");
         }
         if (existing != null) {
             existing.release();
@@ -410,7 +410,7 @@ public final class Moves implements MoveQueries {
         }
         IncomingGroup incoming = incomingGroups.get(command.groupId());
         if (incoming == null || incoming.moveId() != moveId || incoming.tenantId() != command.tenantId()) {
-            return new Refusal(ErrorCode.FORBIDDEN, "nothing of this move arrived");
+            return new Refusal(ErrorCode.FORBIDDEN, "no data of this move has arrived");
         }
         if (!incoming.hasAllBytes(state)) {
             return outOfSequence();

@@ -82,7 +82,7 @@ public interface Queue {
         if (spec.equals(SubscriptionSpec.NONE)) {
             return subscriptions().iterator().next();
         }
-        refuse.accept(ErrorCode.FORBIDDEN, "queue " + definition().name() + " is no topic: name no subscription");
+        refuse.accept(ErrorCode.FORBIDDEN, "queue " + definition().name() + " is not a topic: name no subscription");
         return null;
     }
 

@@ -153,7 +153,7 @@ public final class StateQueue implements Queue {
         String queue = "state queue " + definition().name();
         StartPosition.Kind start = spec.start().kind();
         if (!spec.where().isEmpty()) {
-            refuse.accept(ErrorCode.FORBIDDEN, queue + " does not support where: choose keys with a filter");
+            refuse.accept(ErrorCode.FORBIDDEN, queue + " does not support where: choose message keys with a filter");
         } else if (start == StartPosition.Kind.OFFSET
                 || start == StartPosition.Kind.TIME
                 || start == StartPosition.Kind.LAST) {
@@ -164,7 +164,7 @@ public final class StateQueue implements Queue {
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
                     queue + " may have " + cursors.maxSubscriptions() + " subscriptions with its " + table.keyCount()
-                            + " keys: delete one, or share one by its name");
+                            + " message keys: delete one, or share one by its name");
         } else {
             Subscription opened = inTopic.get();
             if (opened != null && isNew && start == StartPosition.Kind.LATEST) {

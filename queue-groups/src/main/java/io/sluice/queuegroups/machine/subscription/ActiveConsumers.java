@@ -62,7 +62,7 @@ final class ActiveConsumers {
         } else if (hasExclusive()) {
             refuse.accept(ErrorCode.ALREADY_EXISTS, "the subscription has an exclusive consumer: wait until that ends");
         } else if (all.size() >= context.limits().maxConsumersPerQueue()) {
-            refuse.accept(ErrorCode.QUOTA_EXCEEDED, "the queue has the most consumers it may have");
+            refuse.accept(ErrorCode.QUOTA_EXCEEDED, "the queue has reached its limit of consumers: close some");
         } else {
             return true;
         }

@@ -91,8 +91,7 @@ public final class OutboxStats {
         String purge = " While " + source + " has this dead-letter exchange, its purge drops them.";
         return tenants.isOverStorage(head.id().tenantId())
                 ? waiting + ", since the tenant is over its quota storageBytes. Consume and ack the messages of those"
-                        + " queues. If they are empty, raise storageBytes, or remove bindings until one is left that"
-                        + " is no state queue."
+                        + " queues. If they are empty, raise storageBytes, or remove bindings until one is left that is not a state queue."
                         + purge
                 : waiting + ", since the tenant lacks memory for its backlog, or the exchange cannot route them now."
                         + " Consume the tenant's queues, or remove bindings." + purge;
@@ -102,7 +101,7 @@ public final class OutboxStats {
         OutboxId id = head.id();
         DeadLetterRoute route = head.route();
         if (route == null && LocalQueueIds.isLocal(id.toQueueId() & ~OutboxId.WILLS)) {
-            return "a local queue";
+            return "a temporary queue";
         }
         int partition = OutboxId.partitionOf(id.toQueueId());
         if (OutboxId.isForPartition(id.toQueueId())) {

@@ -44,7 +44,7 @@ final class BacklogWalks {
                 .executeBlocking(() -> reads.machine().read(now -> reads.stats().walk(now, clockMs.getAsLong())), false)
                 .onComplete(more -> {
                     if (more.failed()) {
-                        LOG.error("looking for stuck queues failed, will try again", more.cause());
+                        LOG.error("the search for stuck queues failed, will try again", more.cause());
                         pause(LONGEST_PAUSE_MS);
                     } else if (more.result()) {
                         step(startMs);

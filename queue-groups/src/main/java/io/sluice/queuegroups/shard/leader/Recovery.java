@@ -219,7 +219,7 @@ public final class Recovery {
     }
 
     private static void failed(Throwable bug) {
-        LOG.error("looking at a shard's state failed, will try again", bug);
+        LOG.error("reading a shard's state for the recovery of its clients failed, will try again", bug);
     }
 
     private void tell(List<TrackedConsumer> tracked) {

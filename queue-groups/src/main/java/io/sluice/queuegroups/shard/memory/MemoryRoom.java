@@ -14,7 +14,7 @@ import it.unimi.dsi.fastutil.longs.Long2LongOpenHashMap;
  * <p><em>Confined to:</em> the shard's context.
  */
 public final class MemoryRoom {
-    public static final String FULL = "group memory: the tenant's groups in memory are full; consume messages,"
+    public static final String FULL = "group memory: the tenant's in-memory queue groups are full; consume messages,"
             + " use storage 'disk', or raise groups.memoryPercent";
 
     private final MemoryShardLog log;

@@ -150,7 +150,7 @@ final class GroupCopy {
 
     private Future<Void> tell(ShardCommand command) {
         if (!here.leader().leads()) {
-            return Future.failedFuture("the shard leads here no longer");
+            return Future.failedFuture("this node is no longer the leader of the shard");
         }
         return here.router().sendOnce(order.toShard(), command).onSuccess(taken -> {
             sentBytes += command.sizeBytes();

@@ -63,7 +63,7 @@ final class GroupMove {
             enter(status.stage());
             return switch (stage) {
                 case LEFT -> adopted();
-                case CALLED_OFF -> ended(MoveProgress.State.CALLED_OFF, "it was called off before");
+                case CALLED_OFF -> ended(MoveProgress.State.CALLED_OFF, "the move was already cancelled");
                 case HERE, HELD, SEALED -> bring().recover(this::again);
                 default -> callOff("the queue group is not in shard " + here.shard());
             };
@@ -87,9 +87,9 @@ final class GroupMove {
                 .ask(order.toShard(), ShardQuestion.MOVE_STATUS, new MoveStatus.Query(order.groupId(), order.moveId()))
                 .compose(there -> switch (there.stage()) {
                     case ADOPTED -> adopted();
-                    case FORGOTTEN -> callOff("shard " + order.toShard() + " gave it up");
+                    case FORGOTTEN -> callOff("shard " + order.toShard() + " cancelled the move");
                     case ABSENT, ARRIVING -> bring(there);
-                    default -> Future.failedFuture("shard " + order.toShard() + " cannot take it now");
+                    default -> Future.failedFuture("shard " + order.toShard() + " cannot accept the queue group now");
                 });
     }
 
@@ -114,11 +114,11 @@ final class GroupMove {
 
     private Future<MoveProgress> hold(long leftBytes) {
         if (!isShort(leftBytes, LONGEST_HOLD_MS / 2)) {
-            return callOff("its producers are faster than it is copied: " + leftBytes + " bytes were left after "
+            return callOff("the queue group's producers publish faster than the move copies: " + leftBytes + " bytes were left after "
                     + copy.sentBytes() + " had been sent; raise groups.moveBytesPerSecond, or move it when less is"
                     + " published");
         }
-        LOG.info("group {} is held, to go from shard {} to {}", order.groupId(), here.shard(), order.toShard());
+        LOG.info("queue group {} is frozen for its move from shard {} to {}", order.groupId(), here.shard(), order.toShard());
         return log(Step.HOLD).transform(held -> held.succeeded() ? run() : refusedHere(held.cause()));
     }
 
@@ -138,7 +138,7 @@ final class GroupMove {
         }
         return ask(now -> now.outboxes().forwardsToOthers(order.groupId()))
                 .compose(forwards -> forwards
-                        ? callOff("its outboxes hold messages for other groups, which memory could lose:"
+                        ? callOff("the queue group's outboxes contain messages for other groups, which an in-memory queue group could lose:"
                                 + " stop its transactions, and let the outboxes empty")
                         : finish(stateBytes));
     }
@@ -148,7 +148,7 @@ final class GroupMove {
         return ask(now -> now.moves().image(order.groupId()))
                 // Null: another replica led meanwhile and ended the hold.
                 .compose(image -> image == null
-                        ? Future.failedFuture("the queue group is not held any more")
+                        ? Future.failedFuture("the queue group is no longer frozen for the move")
                         : copy.sendState(image, stateBytes)
                                 .compose(sent -> seal())
                                 .compose(done -> adopt(image)));
@@ -173,7 +173,7 @@ final class GroupMove {
 
     private Future<MoveProgress> ended(MoveProgress.State state, String why) {
         LOG.info(
-                "group {} from shard {} to {}: {} after {} ms, {} ms of them held; {} bytes sent{}",
+                "group {} from shard {} to {}: {} after {} ms, {} ms of them frozen; {} bytes sent{}",
                 order.groupId(),
                 here.shard(),
                 order.toShard(),
@@ -202,7 +202,7 @@ final class GroupMove {
     }
 
     private String noAnswer(Throwable cause) {
-        return "shard " + order.toShard() + " does not take it: " + cause.getMessage();
+        return "shard " + order.toShard() + " does not accept the queue group: " + cause.getMessage();
     }
 
     /** Only the other shard can end it now: it forgets what arrived, unless it adopted it after all. */

@@ -300,7 +300,7 @@ public final class ShardStateMachine implements LogStateMachine {
             throw new IllegalStateException("entry " + index + " cannot be read (" + problem
                     + "): start the release that wrote it, and report this");
         }
-        LOG.warn("entry {} has a command that contradicts the shard's state; its sender was told", index);
+        LOG.warn("entry {} has a command that contradicts the shard's state; its sender got an error", index);
     }
 
     private void publishStats() {

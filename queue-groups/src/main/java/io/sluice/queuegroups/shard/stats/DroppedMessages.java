@@ -54,7 +54,7 @@ public final class DroppedMessages {
     /** The look is over. */
     void end() {
         deleted.forEach((tenantId, all) -> LOG.info(
-                "{}: tenant {}: {} deleted queues held {} messages; the first was {}",
+                "{}: tenant {}: {} deleted queues contained {} messages; the first was {}",
                 shard,
                 stats.nameOf(tenantId),
                 all.queues(),
@@ -165,8 +165,7 @@ public final class DroppedMessages {
         }
         if (since.deadLettersRefused() > 0) {
             String text = "The dead-letter queue of " + queue
-                    + " takes no more: failed messages stay and are tried again. Consume or purge it, or raise its"
-                    + " bounds.";
+                    + " accepts no more messages: failed messages stay in their queue and are retried. Consume or purge the dead-letter queue, or raise its limits.";
             tell(Kind.DEAD_LETTERS_REFUSED, tenantId, queue, text, since.deadLettersRefused());
         }
         return deadLetters;
@@ -187,15 +186,14 @@ public final class DroppedMessages {
         }
         return switch (reason) {
             case EXPIRED ->
-                "Messages of " + queue + " expired before they were consumed. More consumers or a longer ttlMs help.";
+                "Messages of " + queue + " expired before they were consumed. Add consumers, or raise ttlMs.";
             case OVERFLOW ->
-                queue + " is full and drops its oldest messages. More consumers help, or a larger maxMessages and"
-                        + " maxBytes.";
+                queue + " is full and drops its oldest messages. Add consumers, or raise maxMessages and maxBytes.";
             case PURGED -> "Messages of " + queue + " were purged.";
             case DISCARDED -> "Consumers discarded messages of " + queue + ", which go to no dead-letter queue.";
             case UNROUTED ->
                 "No subscription of " + queue
-                        + " wants some of its messages. Check the filters, or the keys of the messages.";
+                        + " matches some of its messages. Check the filters and the message keys.";
             case DELETED -> queue + " was deleted with its messages.";
         };
     }
@@ -212,7 +210,7 @@ public final class DroppedMessages {
         if (machine.queues().isBlockedByRunLimit(groupId, queueId)) {
             String queue = Partitions.plain(address(machine, groupId, queueId));
             String text = "Consumers of " + queue
-                    + " get nothing new: too many messages are unacked, or wait for redelivery or their key."
+                    + " get nothing new: too many messages are unacked, or wait for redelivery or for their message key."
                     + " Ack sooner, or give the nodes more heap.";
             tell(Kind.QUOTA_USED_UP, tenantId, queue, text, 1);
         }

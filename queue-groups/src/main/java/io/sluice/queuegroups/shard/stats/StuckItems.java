@@ -112,7 +112,7 @@ public final class StuckItems {
     void reportPaused(long tenantId, String address, String work) {
         String queue = Partitions.plain(address);
         String text = "Queue " + queue + " has paused its " + work + ", since its tenant is near its heap limit."
-                + " The work continues when there is room: consume messages, or give the nodes more heap.";
+                + " The work continues when heap is available: consume messages, or give the nodes more heap.";
         events.happened(Event.Kind.WORK_PAUSED, tenants.name(tenantId), queue, text, 1);
     }
 

@@ -451,7 +451,7 @@ class ShardStatsTest {
         });
         assertThat(lines).hasSize(2);
         assertThat(lines.get(0)).contains("tenant acme: Messages of orders/created expired", "(3 so far)");
-        assertThat(lines.get(1)).contains("dead-letter queue of orders/created takes no more", "(2 so far)");
+        assertThat(lines.get(1)).contains("dead-letter queue of orders/created accepts no more", "(2 so far)");
         assertThat(events.find("acme", any -> true, 10))
                 .extracting(Event::subject, Event::count)
                 .containsExactlyInAnyOrder(tuple("orders/created", 9L), tuple("orders/created", 6L));

@@ -104,9 +104,9 @@ public final class SoftDeletedSubscriptions {
     /** Returns why the subscription cannot be soft-deleted, or an empty string if it can. */
     private String softDeleteObstacle(TopicSubscription subscription) {
         if (topic.definition().isState()) {
-            return "its queue has the form state";
+            return "its queue is a state queue";
         } else if (topic.definition().isMqttTopic()) {
-            return "its queue is a topic of MQTT";
+            return "its queue is an MQTT topic";
         }
         return subscription.isDurable() ? "" : "it is not durable";
     }

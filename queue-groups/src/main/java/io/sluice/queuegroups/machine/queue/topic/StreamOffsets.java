@@ -29,7 +29,7 @@ final class StreamOffsets {
         }
         if (list == null || !list.retains()) {
             return "this subscription is filtered at publish, so it cannot start at or seek to '" + to
-                    + "': delete it and make it again";
+                    + "': delete it and create it again";
         }
         return to.kind() != StartPosition.Kind.OFFSET || to.value() <= list.ready.end()
                 ? null

@@ -225,8 +225,8 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
             refuse.accept(
                     ErrorCode.QUOTA_EXCEEDED,
                     Advice.DELETE_SUBSCRIPTIONS.after(
-                            "the tenant has the " + max
-                                    + " subscriptions that it may have (groups.maxSubscriptionsPerTenant)",
+                            "the tenant has reached its limit of " + max
+                                    + " subscriptions (groups.maxSubscriptionsPerTenant)",
                             parts.context().shard()));
         } else if (parts.context().shard().isOverLimit()) {
             refuse.accept(
@@ -257,7 +257,7 @@ record SubscriptionRequests(TopicSubscriptions subscriptions, TopicMessageLists 
                     ErrorCode.FORBIDDEN,
                     form == GroupForm.TOPIC
                             ? "the queue is a topic: name one of its durable subscriptions"
-                            : "the queue has form " + form
+                            : "the queue type is " + form
                                     + ": name a durable subscription, or set defaultSubscription");
         } else if (found != null && !hasMemoryToPull(found)) {
             refuse.accept(
