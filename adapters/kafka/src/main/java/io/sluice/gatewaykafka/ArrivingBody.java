@@ -6,7 +6,10 @@ import io.sluice.gatewaykafka.link.BodyPieces;
 import io.sluice.gatewaykafka.wire.KafkaApi;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the body of a connection's latest request to its {@link BodyPieces}: at once, or as it arrives. */
+/**
+ * Passes the body of a connection's latest request to its {@link BodyPieces}, either at once or piece by piece as it
+ * arrives.
+ */
 final class ArrivingBody {
     private static final int VERSION_AT = 6;
     private static final int CLIENT_ID_AT = 12;
@@ -21,7 +24,10 @@ final class ArrivingBody {
         this.stopInput = stopInput;
     }
 
-    /** The body of a large Produce follows in pieces. No client sends tagged fields in its header. */
+    /**
+     * Returns the size of a Produce request's header with its size field, or 0 if more bytes are needed. No client
+     * sends tagged fields in that header.
+     */
     static int produceHeaderBytes(ByteBuf bytes) {
         int at = bytes.readerIndex();
         if (bytes.readableBytes() < CLIENT_ID_AT + Short.BYTES) {
@@ -31,13 +37,17 @@ final class ArrivingBody {
         return CLIENT_ID_AT + Short.BYTES + Math.max(0, bytes.getShort(at + CLIENT_ID_AT)) + tagBytes;
     }
 
-    /** A handler is called. @param laterBytes of the body, if it has not come with its header */
+    /**
+     * Sets the body just before its handler is called.
+     *
+     * @param laterBytes the size of the body if it did not arrive with its header, else 0
+     */
     void begin(ByteBuf frame, int laterBytes) {
         arrived = frame;
         leftBytes = frame.readableBytes() + laterBytes;
     }
 
-    /** The handler has returned. */
+    /** Drops the reference to the frame, after the handler has returned. */
     void begun() {
         arrived = Unpooled.EMPTY_BUFFER;
     }

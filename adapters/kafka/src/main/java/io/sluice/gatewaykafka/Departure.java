@@ -3,19 +3,24 @@ package io.sluice.gatewaykafka;
 import io.sluice.gateway.spi.FrameOutput;
 
 /**
- * Ends the connection of a client that is sent away. That is at the end of its present request.
+ * Ends the connection of a client that the server disconnects, normally at the end of the client's current request.
  *
- * <p>But a client with {@code acks=0} takes all that it has written for stored. So its socket is first read until no
- * backlog is left. Then the node ends its own side, at which most clients hang up, and reads on for a moment. Nothing
- * that is read is dropped.
+ * <p>A client with {@code acks=0} assumes that everything it has written is stored, so its connection ends in two
+ * steps. First the socket is read until no backlog is left. Then the node closes its own side, which makes most clients
+ * close theirs, and continues to read for a moment. Nothing that is read is dropped.
  */
 final class Departure {
     private static final int LOOK_MS = 100;
 
-    /** More than one, since a loop that has stalled runs its timers before it reads. */
+    /**
+     * The number of checks in a row that must find no input. One is not enough, since an event loop that has stalled
+     * runs its timers before it reads.
+     */
     private static final int CALM_LOOKS = 3;
 
-    /** For each of the two steps: twice what the buffers of both ends hold. */
+    /**
+     * The limit on the bytes that are read in each of the two steps: twice the size of the socket buffers of both ends.
+     */
     private static final int MAX_BYTES = 16 << 20;
 
     private final KafkaLink link;
@@ -33,12 +38,14 @@ final class Departure {
         link.gateway.after(LOOK_MS, this::look);
     }
 
-    /** Whether closing the connection now would lose records, or double those of a large request. */
+    /** Returns whether closing the connection now would lose records, or duplicate those of a large request. */
     boolean isStoring() {
         return beganInRequest || link.sender().neverRepeats();
     }
 
-    /** A frame was served, or with 0 bytes, the departure begins. */
+    /**
+     * Counts a frame that was served, and ends the current step if it is due. A call with 0 bytes begins the departure.
+     */
     void served(int frameBytes) {
         bytes += frameBytes;
         if (done || link.body.isArriving()) {
@@ -52,7 +59,7 @@ final class Departure {
         }
     }
 
-    /** The socket is left unread for a while. */
+    /** Restarts the count of checks without input, since a paused socket may still have a backlog. */
     void paused() {
         calmLooks = 0;
     }

@@ -10,14 +10,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the requests of one connection that wait: to transactions, whose timeouts must not count that time, and to
- * the tenant if the client gives up.
- * <em>Confined to:</em> the connection's event loop.
+ * Reports the holds on the requests of one connection. The time of a hold is reported to the queue group, since it must
+ * not count for transaction timeouts. If the client disconnects while a request waits, the tenant gets an event.
+ *
+ * <p>A <em>step</em> is a request that belongs to a transaction, other than Produce. <em>Confined to:</em> the
+ * connection's event loop.
  */
 final class HeldRequests {
     private static final int LOOK_MS = TransactionWatch.LOOK_MS;
 
-    /** A client that hangs up sooner has probably not met a timeout. */
+    /** A client that disconnects sooner has probably not reached a timeout. */
     private static final int MIN_TIMEOUT_MS = 500;
 
     private final KafkaLink link;
@@ -33,7 +35,7 @@ final class HeldRequests {
         this.responses = responses;
     }
 
-    /** @param body is not moved */
+    /** Records when a request begins, and starts to watch it if it is a step. The buffer {@code body} is not moved. */
     void begins(ResponseQueue.Place request, ByteBuf body) {
         request.beganNs = loop.services.timers().nowNs();
         if (isStep(request.api) && link.gateway.isLoggedIn() && link.clusterHas(FormatFeature.TRANSACTION_EXTENSIONS)) {
@@ -46,7 +48,7 @@ final class HeldRequests {
         }
     }
 
-    /** Here, and not in the handlers, since another node may serve the step. */
+    /** Starts to watch the step's producer. The handlers cannot do this, since another node may serve the step. */
     private void watchProducer(KafkaApi api, RequestFields in) {
         boolean adds = api == KafkaApi.ADD_PARTITIONS_TO_TXN;
         String name = in.string(adds ? "v3AndBelowTransactionalId" : "transactionalId");
@@ -71,7 +73,7 @@ final class HeldRequests {
                 || link.sender().isHeld(loop.services.timers().nowNs() - TimeUnit.MILLISECONDS.toNanos(LOOK_MS));
     }
 
-    /** Whether an open transaction may wait for such a request. */
+    /** Returns whether requests of this kind are steps, for which an open transaction may wait. */
     private static boolean isStep(KafkaApi api) {
         return switch (api) {
             case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT, END_TXN -> true;
@@ -79,7 +81,10 @@ final class HeldRequests {
         };
     }
 
-    /** A step may wait for the rate of operations, for a consumer group, or for the shard of a partition. */
+    /**
+     * Reports the wait of the open step as a hold. A step may wait for the rate of operations, for a consumer group, or
+     * for the shard of a partition.
+     */
     private void lookAtStep() {
         ResponseQueue.Place step = responses.oldest();
         watchesStep = step != null && isStep(step.api);
@@ -95,7 +100,10 @@ final class HeldRequests {
         return TimeUnit.NANOSECONDS.toMillis(loop.services.timers().nowNs() - request.beganNs);
     }
 
-    /** These wait for as long as their client has asked, or for the other members of its consumer group. */
+    /**
+     * Returns whether the request waits by design: as long as its client has asked, or for the other members of its
+     * consumer group.
+     */
     private static boolean waitsByChoice(ResponseQueue.Place request) {
         return request.api == KafkaApi.FETCH
                 || request.api == KafkaApi.JOIN_GROUP
@@ -106,7 +114,10 @@ final class HeldRequests {
         return hungUp;
     }
 
-    /** The socket is closed. A producer with {@code acks=0} expects no answer, so it has not given up. */
+    /**
+     * Records that the socket is closed, and reports a probable client timeout. A producer with {@code acks=0} expects
+     * no response, so it cannot have timed out.
+     */
     void hungUp() {
         hungUp = true;
         ResponseQueue.Place oldest = responses.oldest();

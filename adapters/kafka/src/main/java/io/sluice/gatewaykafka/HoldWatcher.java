@@ -7,7 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Samples which connections of members are held back on one event loop (ADR 0245). <em>Confined to:</em> the loop.
+ * Samples which connections of consumer group members are held on one event loop (ADR 0245). It also records an event
+ * when a connection stalls for long. <em>Confined to:</em> the loop.
  */
 final class HoldWatcher {
     private static final int SAMPLE_MS = 250;
@@ -16,7 +17,10 @@ final class HoldWatcher {
     private final Timers timers;
     private final Map<KafkaLink, Watched> watched = new LinkedHashMap<>();
 
-    /** A coordinator may keep it for long, so it does not refer to the connection. */
+    /**
+     * The latest sample of one connection. It does not refer to the connection, since a coordinator may keep it for
+     * long.
+     */
     private static final class Watched implements ConnectionHold {
         volatile boolean held;
         int responseCount;
@@ -47,7 +51,10 @@ final class HoldWatcher {
         }
     }
 
-    /** The wait of a Fetch is the client's choice, and so is the wait until it reads its responses. */
+    /**
+     * Updates the sample. The wait of a Fetch is not a hold, and neither is a wait for the client to read its
+     * responses.
+     */
     private static void sample(KafkaLink link, Watched state) {
         KafkaApi awaited = link.responses.awaited();
         boolean unread = !link.wire.isRead();

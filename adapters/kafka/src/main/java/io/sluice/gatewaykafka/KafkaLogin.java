@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login of one connection, by SASL or a certificate, and its renewals.
+ * Performs the login of one connection, by SASL or by a certificate, and its renewals.
  *
- * <p>Clients give up for good when a login fails, and KafkaJS also when the connection ends during one. So a refusal
- * that may pass is answered like a success, and the connection is closed before it serves anything.
+ * <p>Clients stop retrying when a login fails, and KafkaJS also stops when the connection ends during a login. So after
+ * a temporary refusal the client gets a successful response, and the connection is closed before it serves a request.
  */
 final class KafkaLogin {
     /** Kafka's {@code connections.max.idle.ms}. Its clients close an idle connection a minute earlier. */
@@ -63,7 +63,7 @@ final class KafkaLogin {
         return group;
     }
 
-    /** After version 0 of the handshake, the token and its answer have no header. */
+    /** Returns whether the next frame is a SASL token without a header, as after version 0 of the handshake. */
     boolean awaitsBareToken() {
         return next == Step.BARE_TOKEN;
     }
@@ -83,7 +83,10 @@ final class KafkaLogin {
         return out -> out.put("errorCode", error).strings("mechanisms", SaslMechanism.NAMES);
     }
 
-    /** A failure is told at once, since KafkaJS and aiokafka would take the challenge of RFC 7628 for a success. */
+    /**
+     * Serves SaslAuthenticate. A failure is reported at once, since KafkaJS and aiokafka would mistake the challenge of
+     * RFC 7628 for a success.
+     */
     Future<KafkaResponse> authenticate(RequestFields body) {
         byte[] token = body.bytes("authBytes");
         if (next != Step.AUTHENTICATE) {
@@ -102,7 +105,10 @@ final class KafkaLogin {
                 .put("sessionLifetimeMs", error == KafkaError.NONE ? lifetimeMs() : 0);
     }
 
-    /** Gives {@code reply} the bytes of the answer, if there is one. PLAIN has none for a failure. */
+    /**
+     * Checks a token that came without a header, and passes the response to {@code reply}. PLAIN has no response for a
+     * failure.
+     */
     void authenticateBare(byte[] token, Consumer<byte[]> reply) {
         check(token).onSuccess(problem -> {
             reportFailure(problem);
@@ -114,14 +120,20 @@ final class KafkaLogin {
         });
     }
 
-    /** Clients log in again shortly before it ends; 0 for never. They count it in nanoseconds, so it is bounded. */
+    /**
+     * Returns the session lifetime, shortly before whose end clients log in again; 0 means no end. It is limited, since
+     * clients convert it to nanoseconds.
+     */
     private long lifetimeMs() {
         return byCertificate
                 ? 0
                 : Math.min(Integer.MAX_VALUE, link.gateway().core.loginLeftMs());
     }
 
-    /** Completes with what the client is told of a failure, or with an empty string. A refusal ends the connection. */
+    /**
+     * Checks a token. Completes with the error text for the client, or with an empty string. A refusal ends the
+     * connection.
+     */
     private Future<String> check(byte[] token) {
         next = Step.NONE;
         Promise<String> outcome = Promise.promise();
@@ -141,7 +153,10 @@ final class KafkaLogin {
         return outcome.future();
     }
 
-    /** The client asks for something without a login. Returns whether its certificate has logged it in. */
+    /**
+     * Logs in a client that sends a request without SASL, by its certificate. Returns whether the client is now logged
+     * in.
+     */
     boolean withoutSasl() {
         if (next != Step.NONE || link.peer().certificates().isEmpty()) {
             link.disconnect("it did not log in: set security.protocol to "
@@ -154,7 +169,7 @@ final class KafkaLogin {
         return link.gateway().isLoggedIn();
     }
 
-    /** For a client that no answer can tell. */
+    /** Records a failed login as an event, for cases in which no response can carry the reason. */
     private void reportFailure(String problem) {
         if (!problem.isEmpty()) {
             link.report("a login failed: " + problem);
@@ -194,8 +209,8 @@ final class KafkaLogin {
     }
 
     /**
-     * The token has expired. Returns whether the connection may stay for the next one. Clients of OAUTHBEARER fetch
-     * that only when they need the connection again, and KafkaJS gives up if it closes meanwhile.
+     * Records that the token has expired, and returns whether the connection may stay open for a new token. OAUTHBEARER
+     * clients fetch a new token only when they use the connection again, and KafkaJS stops if it has closed meanwhile.
      */
     boolean expire() {
         long nowNs = link.services().timers().nowNs();
@@ -204,7 +219,7 @@ final class KafkaLogin {
         return expired && TimeUnit.NANOSECONDS.toMillis(nowNs - expiredNs) < IDLE_MS;
     }
 
-    /** Nothing but a renewal may be served then. */
+    /** Returns whether the token has expired, in which case only a renewal may be served. */
     boolean hasExpired() {
         return expired;
     }
@@ -214,7 +229,7 @@ final class KafkaLogin {
         tell("");
     }
 
-    /** The gateway refuses the login, perhaps before the client has sent it. */
+    /** Handles the gateway's refusal of the login, which may come before the client has sent its login. */
     void refused(ErrorCode code, String reason) {
         turnedAway = true;
         if (code == ErrorCode.QUOTA_EXCEEDED) {

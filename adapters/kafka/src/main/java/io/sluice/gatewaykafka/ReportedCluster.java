@@ -33,7 +33,10 @@ public final class ReportedCluster implements KafkaCluster {
     private final IntSupplier version;
     private final LongSupplier nowNs;
 
-    /** By shard. An election changes nothing until it has a winner, since a new coordinator must load all groups. */
+    /**
+     * The last leader of each shard. An election changes nothing until it has a winner, since a new coordinator must
+     * load all groups.
+     */
     private final Map<Integer, Integer> lastLeaders = new HashMap<>();
 
     /** This node's addresses that another node has advertised too. They stay shared when that node dies. */
@@ -173,8 +176,9 @@ public final class ReportedCluster implements KafkaCluster {
     }
 
     /**
-     * Clients forget the brokers that an answer omits. So unhealthy nodes stay listed, since an election can make all
-     * survivors look unhealthy. Silent nodes stay too if this node hears no majority, since it may be cut off itself.
+     * Returns the members to list as brokers. Clients drop the brokers that a response omits. So unhealthy nodes stay
+     * listed, since an election can make all survivors look unhealthy. Silent nodes also stay if this node reaches no
+     * majority, since it may be cut off itself.
      */
     private List<Member> serving(List<Member> members, Predicate<Member> isOpen) {
         boolean cutOff = 2

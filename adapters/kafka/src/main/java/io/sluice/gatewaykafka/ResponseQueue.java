@@ -13,7 +13,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open requests of one connection. It says when the next may begin, and writes answers in the order of requests.
+ * Tracks the open requests of one connection. It decides when the next request may begin, and writes the responses in
+ * the order of the requests.
  *
  * <p><em>Invariants:</em> several requests are open only if each is a Produce. <em>Confined to:</em> the event loop.
  */
@@ -30,10 +31,10 @@ final class ResponseQueue {
     private int responseCount;
 
     interface Listener {
-        /** The request has left the line. */
+        /** Called when the request has left the queue, and its response is written if it has one. */
         void answered(Place place, int responseBytes);
 
-        /** The oldest request can get no answer. {@link ResponseQueue#close} must follow. */
+        /** Called when no response can be written for the oldest request. {@link ResponseQueue#close} must follow. */
         void failed(KafkaApi api, Throwable cause);
     }
 
@@ -54,7 +55,10 @@ final class ResponseQueue {
             this.correlationId = correlationId;
         }
 
-        /** Records are paced on their way to and from the shard. */
+        /**
+         * Returns whether the request or its response carries records, which are throttled on their way to and from the
+         * shard.
+         */
         boolean hasRecords() {
             return api == KafkaApi.PRODUCE || api == KafkaApi.FETCH;
         }
@@ -71,7 +75,7 @@ final class ResponseQueue {
                 || apiKey == KafkaApi.PRODUCE.key && awaited() == KafkaApi.PRODUCE && open.size() < MAX_OPEN;
     }
 
-    /** The kind of the open requests; null without any. */
+    /** Returns the kind of the open requests, or null if none is open. */
     @Nullable
     KafkaApi awaited() {
         return open.isEmpty() ? null : open.getFirst().api;
@@ -82,7 +86,7 @@ final class ResponseQueue {
         return open.peekFirst();
     }
 
-    /** Of the answers that were written. It may overflow. */
+    /** Returns the number of responses that were written. It may overflow. */
     int answerCount() {
         return responseCount;
     }
@@ -134,7 +138,10 @@ final class ResponseQueue {
         listener.answered(place, bytes);
     }
 
-    /** For a request without a place, only while none is open. Returns the size. If it throws, nothing is sent. */
+    /**
+     * Writes a response and returns its size. If it throws, nothing is sent. Other classes may call it only for a
+     * request that is not in the queue, and only while the queue is empty.
+     */
     int write(CallLayout layout, int version, int correlationId, KafkaResponse response) {
         boolean delivery = layout.key == KafkaApi.FETCH.key;
         ByteBuf buffer = output.begin();
@@ -162,7 +169,7 @@ final class ResponseQueue {
         return bytes;
     }
 
-    /** Nothing more is written. */
+    /** Drops all open requests. No further response is written. */
     void close() {
         closed = true;
         while (!open.isEmpty()) {

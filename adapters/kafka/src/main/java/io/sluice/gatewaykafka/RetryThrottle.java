@@ -10,16 +10,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a back-off to a client that has none. If the latest responses to one kind of request are all the same refusal,
- * and the client asks again at once, that request waits. Requests of other kinds before it do not (ADR 0245).
+ * Imposes a back-off on a client that retries without one. If the latest responses to one kind of request are all the
+ * same refusal, and the client repeats the request at once, that request waits. Earlier requests of other kinds do not
+ * wait (ADR 0245).
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
 final class RetryThrottle {
-    /** From a refusal to the start of its retry. */
+    /** The time from a refusal to the start of its retry. */
     private static final int PAUSE_MS = 150;
 
-    /** Fewer equal refusals in a row are no loop yet. */
+    /** The number of equal refusals in a row that counts as a retry loop. */
     private static final int LOOP_COUNT = 8;
 
     /** A client that waits so long has a back-off of its own. The usual one is 100 ms, with a jitter of a fifth. */
@@ -45,7 +46,7 @@ final class RetryThrottle {
         if (former != null) {
             refusals.remove(former);
         }
-        // Clients send many of these two without waiting, so the next one is no retry. They back off for a real one.
+        // Clients pipeline these two requests, so the next one is not a retry. They back off before a real retry.
         if (refusal == null || apiKey == KafkaApi.PRODUCE.key || apiKey == KafkaApi.OFFSET_COMMIT.key) {
             return;
         }

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Watches a connection that takes part in transactions. It reports the time in which the node holds the client back,
- * and tells the home group that the producer is alive, since its requests may wait here or go to other groups.
+ * Watches a connection that takes part in transactions. It reports the time for which the node holds the client. It
+ * also sends keep-alives for each producer to the home group, since the producer's requests may wait on this node or go
+ * to other groups.
  *
  * <p><em>Confined to:</em> the connection's event loop.
  */
@@ -26,7 +27,7 @@ final class TransactionWatch {
     private static final int IDLE_LOOK_MS = 1_000;
     private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Most connections have one producer. A forgotten one is known again with its next request. */
+    /** Most connections have one producer. An evicted producer is added again with its next request. */
     private static final int MAX_PRODUCERS = 16;
 
     private static final int HEAP_BYTES = 250;
@@ -68,13 +69,17 @@ final class TransactionWatch {
         this.heap = client.heap().part(HEAP_BYTES);
     }
 
-    /** A batch of that transactional id has arrived. */
+    /** Watches the producer of a batch that has arrived, and sends its keep-alive if one is due. */
     void wrote(String name, Writer writer) {
         watch(name, writer);
         keepAlive(Objects.requireNonNull(producers.get(writer)));
     }
 
-    /** A request of that transactional id has arrived. */
+    /**
+     * Watches the producer of a request that has arrived.
+     *
+     * @param name the transactional id
+     */
     void watch(String name, Writer writer) {
         activeNs = nowNs();
         Producer producer = producers.get(writer);
@@ -82,7 +87,7 @@ final class TransactionWatch {
             if (producers.size() == MAX_PRODUCERS) {
                 forget(producers.keySet().iterator().next());
             }
-            // The home group has just heard a step of it, or is about to.
+            // The home group has just received a step of this producer, or is about to.
             producer = new Producer(name, writer, laterNs(LOOK_MS));
             producers.put(writer, producer);
             heap.add(producer.heapBytes());
@@ -102,7 +107,10 @@ final class TransactionWatch {
         }
     }
 
-    /** Goes on while the connection is idle, since the node may stop reading before it sees the next batch. */
+    /**
+     * Checks periodically whether the client is held. The checks continue while the connection is idle, since the node
+     * may stop reading before the next batch arrives.
+     */
     private void look() {
         long nowNs = nowNs();
         looking = !client.gateway().hasEnded()
@@ -114,7 +122,7 @@ final class TransactionWatch {
             activeNs = nowNs;
             heldTime.add(client, lookedNs, nowNs);
             heldTime.endQuiet(client);
-            // One at a time, since no rate delays these reports.
+            // Only one keep-alive for each check, since no rate limit applies to them.
             producers.values().stream()
                     .min(Comparator.comparingLong(each -> each.nextReportNs - nowNs))
                     .ifPresent(this::keepAlive);
@@ -123,12 +131,12 @@ final class TransactionWatch {
         client.gateway().after(nowNs - activeNs < IDLE_NS ? LOOK_MS : IDLE_LOOK_MS, this::look);
     }
 
-    /** Twice within the producer's timeout, which the answer tells. */
+    /** Sends a keep-alive if one is due. Two are due within the producer's timeout, which the response contains. */
     private void keepAlive(Producer producer) {
         if (nowNs() - producer.nextReportNs < 0) {
             return;
         }
-        // Each step gets an answer or a refusal sooner.
+        // No further keep-alive until the response or a refusal arrives, which is always sooner.
         producer.nextReportNs = laterNs(TransactionStep.MAX_TIMEOUT_MS);
         producer.seenSinceReport = false;
         TransactionStep step = TransactionStep.keepAlive(producer.name, producer.writer);
@@ -142,7 +150,7 @@ final class TransactionWatch {
                         producer.nextReportNs =
                                 laterNs(Math.max(LOOK_MS, response.result().number() / 2));
                     } else if (producer.seenSinceReport) {
-                        // Its next transaction may have begun since.
+                        // The producer's next transaction may have begun since the keep-alive was sent.
                         producer.nextReportNs = laterNs(LOOK_MS);
                     } else {
                         forget(producer.writer);

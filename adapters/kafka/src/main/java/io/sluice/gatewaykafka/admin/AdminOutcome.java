@@ -12,7 +12,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What became of one topic or resource of a request. @param message null without an error */
+/**
+ * The result for one topic or resource of an admin request.
+ *
+ * @param message null without an error
+ */
 record AdminOutcome(KafkaError error, @Nullable String message) {
     static final AdminOutcome DONE = new AdminOutcome(KafkaError.NONE, null);
 
@@ -35,18 +39,21 @@ record AdminOutcome(KafkaError error, @Nullable String message) {
         return new AdminOutcome(error, refused.message());
     }
 
-    /** The call is repeated. The client sees this only if its time runs out. */
+    /** Returns the outcome that asks for another attempt. The client gets it only if the time for attempts runs out. */
     static AdminOutcome again(@Nullable String message) {
         return new AdminOutcome(KafkaError.REQUEST_TIMED_OUT, message);
     }
 
-    /** A client's text for a message. */
+    /** Quotes and shortens a client's text for use in an error message. */
     static String quote(@Nullable String text) {
         return "'" + (text == null || text.length() <= QUOTED_CHARS ? text : text.substring(0, QUOTED_CHARS) + "...")
                 + "'";
     }
 
-    /** Serves the entries of a request. As in Kafka, a name that occurs twice is refused, and answered once. */
+    /**
+     * Serves each entry of a request. As in Kafka, a name that occurs twice is refused, and appears once in the
+     * response.
+     */
     static <K, T> Future<Map<K, AdminOutcome>> ofEach(
             List<T> entries, Function<T, K> name, Function<T, Future<AdminOutcome>> serve) {
         AdminOutcome twice = new AdminOutcome(KafkaError.INVALID_REQUEST, "the request names it twice: name it once");

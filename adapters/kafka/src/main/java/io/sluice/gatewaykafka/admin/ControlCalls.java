@@ -20,7 +20,10 @@ final class ControlCalls {
                 AdminOutcome.again("earlier changes took too long: send the request again"));
     }
 
-    /** Makes attempts while their outcome {@link AdminOutcome#isOpen is open}. None begins after that time. */
+    /**
+     * Repeats the attempt while its outcome {@link AdminOutcome#isOpen is open}. No attempt begins after
+     * {@code waitMs}.
+     */
     Future<AdminOutcome> run(KafkaClient client, String name, int waitMs, Supplier<Future<AdminOutcome>> attempt) {
         client.state(ControlCalls.class, first -> {
             client.onClose(() -> queue.forget(client.gateway()));

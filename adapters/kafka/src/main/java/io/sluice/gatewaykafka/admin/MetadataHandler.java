@@ -21,17 +21,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** Serves Metadata, and makes the missing topics that it names. <em>Confined to:</em> one event loop. */
+/** Serves Metadata, and creates the missing topics that it names. <em>Confined to:</em> one event loop. */
 final class MetadataHandler implements KafkaHandler {
     /** Earlier versions have a field for the id of a topic, but it means nothing. */
     private static final int BY_ID = 12;
 
-    /** Later requests of the connection wait as long. Then the client is told to ask again. */
+    /**
+     * How long the response waits for new topics, which also delays the connection's later requests. The client then
+     * gets a retriable error.
+     */
     private static final int CREATION_WAIT_MS = 2_000;
 
     private static final int MAX_MADE_AT_ONCE = 100;
 
-    /** Monitoring tools ask for them. An empty topic of that name would mislead them. */
+    /**
+     * Kafka's internal topics, which are never created. Monitoring tools ask for them, and an empty topic would mislead
+     * those tools.
+     */
     private static final Set<String> INTERNAL =
             Set.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__cluster_metadata");
 
@@ -63,13 +69,17 @@ final class MetadataHandler implements KafkaHandler {
         return prepare(request.client(), names, mayCreate, missing).map(response);
     }
 
-    /** An id counts before a name. A topic with neither is answered as invalid. */
+    /** Reads a topic's id and name. The id takes precedence, and a topic with neither is invalid. */
     private static NamedTopic readTopic(RequestFields in, int version) {
         UUID id = in.uuid("topicId");
         return NamedTopic.of(in.nullableString("name"), version >= BY_ID ? id : KafkaTopic.NO_ID);
     }
 
-    /** @param missing gets the error for each topic that was to be made, in case it is still missing afterwards */
+    /**
+     * Creates the missing topics, if that is allowed.
+     *
+     * @param missing receives the error for each topic that was to be created, in case it is still missing afterwards
+     */
     private Future<Void> prepare(
             KafkaClient client, List<String> names, boolean mayCreate, Map<String, KafkaError> missing) {
         TopicLookup topics = client.topics();

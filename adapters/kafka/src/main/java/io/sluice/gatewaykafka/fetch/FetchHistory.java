@@ -10,7 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** What a connection has fetched of late. <em>Confined to:</em> its event loop. */
+/**
+ * Records the positions that a connection has recently fetched. They reveal a client that is stuck at a gap, or that
+ * uses its offset of a deleted topic. <em>Confined to:</em> the connection's event loop.
+ */
 final class FetchHistory {
     private static final int MAX_PARTITIONS = 4_096;
     private static final int PARTITION_HEAP_BYTES = 250;
@@ -22,7 +25,7 @@ final class FetchHistory {
     /** The oldest first. */
     private final Map<QueueAddress, Position> positions = new LinkedHashMap<>();
 
-    /** The oldest first. They spare each Fetch a walk over all queues of the group. */
+    /** The names of topics by id, the oldest first. They save each Fetch a scan of all queues of the group. */
     private final Map<UUID, String> names = new LinkedHashMap<>();
 
     private boolean wasBehind;
@@ -68,8 +71,8 @@ final class FetchHistory {
     }
 
     /**
-     * Whether the client goes on with its offset in an earlier topic of that name, and so would skip the first records
-     * of the new one. True only once.
+     * Returns whether the client continues with its offset in an earlier topic of that name, and so would skip the
+     * first records of the new one. Returns true only once.
      */
     boolean isStale(QueueAddress partition, long queueId, long offset) {
         Position last = positions.get(partition);
@@ -113,8 +116,9 @@ final class FetchHistory {
     }
 
     /**
-     * While a client works on the records of one partition, it may fetch only its idle ones. A long wait for those
-     * would hold up its backlog. So waits begin short after an answer that left records behind, and then double.
+     * Returns how long a Fetch may wait. While a client processes the records of one partition, it may fetch only its
+     * idle partitions, and a long wait for those would delay its backlog. So waits begin short after a response that
+     * left records unread, and then double.
      */
     int waitMs(int wantedMs) {
         long sinceMs = (client.services().timers().nowNs() - behindNs) / 1_000_000;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #drop} must follow. <em>Confined to:</em> one thread at a time.
  */
 final class FetchedRecords implements StreamReader.Sink {
-    /** Bounds what compressed messages of other protocols inflate to. */
+    /** Limits the size to which compressed messages of other protocols may decompress. */
     private static final int MAX_BYTES = 2 << 20;
 
     /** For the headers of batches. The buffer grows if that is too little. */
@@ -36,7 +36,7 @@ final class FetchedRecords implements StreamReader.Sink {
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
     private @Nullable Span current;
 
-    /** Covers what the compressed messages in the buffer have grown to. */
+    /** The memory for the growth of the messages that were decompressed into the buffer. */
     private Reservation room = Reservation.NONE;
 
     /** The batches of one partition. */
@@ -46,7 +46,7 @@ final class FetchedRecords implements StreamReader.Sink {
         final int plainAt;
 
         int bytes;
-        /** Kafka's. */
+        /** The next offset, as Kafka counts it. */
         long nextOffset;
 
         Span(int at, int plainAt, long nextOffset) {
@@ -115,7 +115,10 @@ final class FetchedRecords implements StreamReader.Sink {
         return taken != null;
     }
 
-    /** The client may leave the buffer unread for long, and spare room is not charged then. */
+    /**
+     * Completes the records, and shrinks the buffer. The client may leave it unread for long, and its unused capacity
+     * is not charged.
+     */
     @Override
     public void end() {
         endSpan();
@@ -125,7 +128,10 @@ final class FetchedRecords implements StreamReader.Sink {
         }
     }
 
-    /** Moves the client over a gap that no record follows. False without room. Only before {@link #fill}. */
+    /**
+     * Moves the client over a gap that no record follows. Returns false if that does not fit the response. Must precede
+     * {@link #fill}.
+     */
     boolean skipTo(From stream, long endOffset, boolean byMarker) {
         if (buffer.maxCapacity() == 0) {
             expect(0);

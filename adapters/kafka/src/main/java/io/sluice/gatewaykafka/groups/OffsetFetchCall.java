@@ -34,17 +34,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One OffsetFetch. "No offset" makes a client skip or repeat records, so that answer is given only when certain.
- * Clients cope badly with an error here, so the call waits for a passing cause to end, and words a refusal so that each
- * of them asks again (ADR 0209). <em>Confined to:</em> one event loop.
+ * Serves one OffsetFetch. The response "no offset" makes a client skip or repeat records, so it is given only when that
+ * is certain. Clients handle errors of this request badly. So the call waits for a temporary failure to end, and
+ * chooses error codes that make every client retry (ADR 0209). <em>Confined to:</em> one event loop.
  */
 final class OffsetFetchCall {
-    /** Of the offsets that one request collects. The first group that has offsets may exceed it. */
+    /** The limit on the offsets that one request collects. The first group that has offsets may exceed it. */
     private static final int MAX_KEPT_BYTES = 6 << 20;
 
     private static final int OFFSET_HEAP_BYTES = 320;
 
-    /** No attempt begins later. kafka-go waits 5 s for the answer. */
+    /** No attempt begins after this time. kafka-go waits 5 s for the response. */
     private static final int PATIENCE_MS = 3_000;
 
     private static final int RETRY_MS = 250;
@@ -59,7 +59,10 @@ final class OffsetFetchCall {
     private final boolean requiresStable;
     private final long deadlineNs;
 
-    /** Whether the client may repeat the request at this node. If that is wrong by then, it hears so. */
+    /**
+     * Whether the client may repeat the request at this node. If that is no longer true by then, the retry gets an
+     * error.
+     */
     private final boolean rightNode;
 
     private long keptBytes;
@@ -184,7 +187,10 @@ final class OffsetFetchCall {
                 asked.groupId, topics, valid, requiresStable ? stored.unstableNames() : Set.of(), KafkaError.NONE));
     }
 
-    /** Clients ask again for the groups that did not fit, so each request makes progress. */
+    /**
+     * Charges the heap of a group's offsets, or refuses the group if they do not fit. Clients ask again for the refused
+     * groups, so each request makes progress.
+     */
     private Future<Fetched> keep(Fetched group) {
         long bytes = (long) OFFSET_HEAP_BYTES * group.unstableNames.size()
                 + group.offsets.values().stream()

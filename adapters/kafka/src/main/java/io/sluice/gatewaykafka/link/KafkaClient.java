@@ -20,15 +20,18 @@ public interface KafkaClient {
 
     LoopServices services();
 
-    /** Asks and publishes for the client. Its futures never complete once the connection has ended. */
+    /**
+     * Returns the session through which requests and publishes are sent. Its futures never complete once the connection
+     * has ended.
+     */
     AdapterSession gateway();
 
-    /** Has the client's host and its memory, and knows whether it came with TLS. */
+    /** Returns the client's host, its memory account, and whether it uses TLS. */
     Peer peer();
 
     Principal principal();
 
-    /** The tenant as this node knows it now. A deleted one has no groups. */
+    /** Returns this node's current view of the tenant. A deleted tenant has no groups. */
     TenantView tenant();
 
     /** The queue group whose streams are the client's topics. It need not exist. */
@@ -42,57 +45,78 @@ public interface KafkaClient {
     /** The {@code client.id} of the latest request; may be empty. */
     String clientId();
 
-    /** Its library, as {@link ClientSoftware} names it; empty if it gave no name, and null if it has not asked. */
+    /**
+     * Returns the client's library, as {@link ClientSoftware} names it. It is empty if the client gave no name, and
+     * null if the client has not sent ApiVersions.
+     */
     @Nullable
     String software();
 
-    /** Whether all nodes know the feature. */
+    /** Returns whether all nodes support the feature. */
     default boolean clusterHas(FormatFeature feature) {
         return feature.isIn(node().directory().version());
     }
 
-    /** For what is kept beyond a request. It is given back when the connection ends. */
+    /** Returns the heap charge for state that outlives a request. It is released when the connection ends. */
     default HeapCharge heap() {
         return gateway().core.heap();
     }
 
-    /** The connection's one object of that class, which is made at the first call. */
+    /** Returns the connection's only object of that class, which the first call creates. */
     <T> T state(Class<T> type, Function<KafkaClient, T> make);
 
     /** Runs the task once when the connection ends. It stays until then, so do not add one for each request. */
     void onClose(Runnable task);
 
-    /** Begins no further request. Each pause needs its own {@code pause(false)}. */
+    /** Pauses or resumes the start of further requests. Each {@code pause(true)} needs its own {@code pause(false)}. */
     void pause(boolean on);
 
-    /** For a member of a consumer group. The connection is watched from the first call on. */
+    /**
+     * Returns the hold state of this connection, for a member of a consumer group. The first call starts the sampling.
+     */
     ConnectionHold hold();
 
-    /** There is one for each connection. */
+    /** Registers the client's state as a producer. A connection has only one. */
     void sendsRecords(RecordSender sender);
 
-    /** Only the handler of Produce calls it, and must, in place of reading the body by its fields. */
+    /**
+     * Reads the request's body in pieces. The handler of Produce must call this instead of reading the fields, and no
+     * other handler may.
+     */
     void readBody(BodyPieces pieces);
 
     /** The size of the largest request that is read as a whole, and so of the largest batch. */
     int maxFrameBytes();
 
-    /** Counts work in the tenant's turn that the size of a request does not show, such as inflated bytes. */
+    /**
+     * Charges the tenant in fair queuing for work that the size of a request does not show, such as decompressed bytes.
+     */
     void worked(int bytes);
 
-    /** Leaves an event for a refusal that no answer can explain. @param text the same for the same thing */
+    /**
+     * Records an event for a refusal that no response can explain.
+     *
+     * @param text equal for equal causes, so that repeats merge
+     */
     void report(String text);
 
-    /** Leaves an event for a wait that the client's own timeout has ended. @param text one of a few, with the remedy */
+    /**
+     * Records an event for a wait that ended with the client's own timeout.
+     *
+     * @param text one of a few fixed texts, with the remedy
+     */
     default void reportTimeout(String text) {
         String subject = RefusalEventLimiter.printable(clientId().isEmpty() ? peer().remoteHost() : clientId());
         services().reportTimeout(principal().tenant(), subject, "Kafka client: " + text + ".");
     }
 
-    /** The node holds the client back between these times. They do not count for transactions of its queue group. */
+    /**
+     * Reports that the node held the client between these times. That period does not count for the transaction
+     * timeouts of its queue group.
+     */
     default void heldBack(long fromNs, long untilNs) {}
 
-    /** A batch of that producer's transaction has arrived. */
+    /** Reports that a batch of the producer's transaction has arrived. */
     default void transacts(String transactionalId, Writer writer) {}
 
     /** Whether the socket is closed. Its last requests may still be served. */
@@ -100,6 +124,9 @@ public interface KafkaClient {
         return false;
     }
 
-    /** Reports why, begins no further request, and closes once the open ones are answered. */
+    /**
+     * Reports the reason, begins no further request, and closes the connection after the responses to the open
+     * requests.
+     */
     void disconnect(String reason);
 }

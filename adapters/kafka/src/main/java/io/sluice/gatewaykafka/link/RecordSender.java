@@ -1,27 +1,36 @@
 package io.sluice.gatewaykafka.link;
 
-/** What a connection knows of its client as a producer. */
+/** A client's state as a producer, as its connection sees it. */
 public interface RecordSender {
     /** Before the first Produce. */
     RecordSender NONE = new RecordSender() {};
 
-    /** Whether the socket is unread because a request waits behind a Produce. */
+    /** Sets whether the socket is paused because a request waits behind a Produce. */
     default void heldUp(boolean now) {}
 
-    /** The node sends the client away: its records get more credit, and any if the node stops. */
+    /**
+     * Gives the waiting records more credit, because the server is disconnecting the client. If the node stops, their
+     * credit is unlimited.
+     */
     default void hurry(boolean stops) {}
 
-    /** Whether the client was told to pause, and that time is not over. */
+    /** Returns whether a response has asked the client to pause, and that pause is not over. */
     default boolean isToldToWait() {
         return false;
     }
 
-    /** Whether the client is told to pause, or waits for a rate, for memory, or for an answer since that time. */
+    /**
+     * Returns whether the client was asked to pause, waits for a rate or for memory, or has waited for a response since
+     * {@code sinceNs}.
+     */
     default boolean isHeld(long sinceNs) {
         return false;
     }
 
-    /** Whether its latest Produce had {@code acks=0}. Such a client repeats nothing that the node has left unread. */
+    /**
+     * Returns whether the latest Produce had {@code acks=0}. Such a client does not resend what the node has left
+     * unread.
+     */
     default boolean neverRepeats() {
         return false;
     }

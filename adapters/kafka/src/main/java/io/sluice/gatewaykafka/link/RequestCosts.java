@@ -1,11 +1,11 @@
 package io.sluice.gatewaykafka.link;
 
-/** What a request costs its tenant, on the node of its client and on that of its coordinator. */
+/** Computes what a request costs its tenant, both on the client's node and on the coordinator's node. */
 public final class RequestCosts {
-    /** What the open requests of a connection may hold whatever its tenant holds. */
+    /** The heap that the open requests of a connection may use, however much heap the tenant uses. */
     public static final int FREE_BYTES = 16 * 1024;
 
-    /** Of any answer but that to a Fetch, which has its own bound. */
+    /** The size limit of every response except that to a Fetch, which has its own limit. */
     public static final int MAX_RESPONSE_BYTES = 8 << 20;
 
     private static final int REQUEST_BYTES = 400;
@@ -15,13 +15,18 @@ public final class RequestCosts {
 
     private RequestCosts() {}
 
-    /** The heap of an open request. @param entryCount of all its arrays */
+    /**
+     * Returns the heap of an open request.
+     *
+     * @param entryCount the number of entries in all arrays of the request
+     */
     public static long heapBytes(int keptBytes, int entryCount) {
         return REQUEST_BYTES + keptBytes + (long) ENTRY_BYTES * entryCount;
     }
 
     /**
-     * Time in a handler counts as bytes in the tenant's turn. The bound spares requests that meet a cold or busy node.
+     * Converts the time in a handler to bytes for fair queuing. The result is limited, so that a cold or busy node does
+     * not overcharge a request.
      */
     public static int timedBytes(long elapsedNs) {
         return (int) Math.min(MAX_TIMED_BYTES, elapsedNs / NS_PER_BYTE);

@@ -2,20 +2,23 @@ package io.sluice.gatewaykafka.produce;
 
 import io.sluice.gatewaykafka.link.KafkaClient;
 
-/** For how long a request may wait, so that its answer comes just before its client gives up. */
+/**
+ * The timeout behaviour of a client library. It determines how long a Produce request may wait, so that its response
+ * arrives just before the client times out.
+ */
 enum ClientPatience {
-    /** The request's timeout is the client's own, and runs from the time of sending. */
+    /** The timeout in the request is the client's own, and starts when the request is sent. */
     USUAL,
 
-    /** It waits 10 s longer than its request says, but only 10 s for a write. */
+    /** franz-go waits 10 s longer than its request states, but only 10 s for a write. */
     FRANZ_GO,
 
-    /** The request of its Writer has no client id, and states half of its timeout. */
+    /** The Writer of kafka-go sends no client id, and its request states half of its real timeout. */
     KAFKA_GO,
 
     /**
-     * Its request's timeout is for replicas. It waits 30 s for a write, and 30 s for each answer after the one before.
-     * A refusal costs one of three retries, after which it drops the records.
+     * The timeout in sarama's request applies to replicas. sarama itself waits 30 s for a write, and 30 s from one
+     * response to the next. A refusal uses up one of three retries, after which sarama drops the records.
      */
     SARAMA;
 
@@ -44,7 +47,11 @@ enum ClientPatience {
         };
     }
 
-    /** @param mayBeWriting whether the client may be blocked in a write */
+    /**
+     * Returns how long a request with that timeout may wait.
+     *
+     * @param mayBeWriting whether the client may be blocked in a write
+     */
     long waitMs(int timeoutMs, boolean mayBeWriting) {
         return switch (this) {
             case USUAL -> Math.max(MIN_MS, Math.min(MAX_MS, timeoutMs * 4L / 5));

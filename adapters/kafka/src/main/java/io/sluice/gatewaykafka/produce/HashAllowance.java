@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * By how much the refused batches of a tenant may inflate for their hashes, beyond what each may alone. That work has
- * no rate and takes no turns. <em>Confined to:</em> one event loop.
+ * Limits how many bytes each tenant's refused batches may decompress to for hashing, beyond the growth that every batch
+ * is allowed. This is needed because rate limits do not apply to that work, and it does not wait in fair queuing.
+ * <em>Confined to:</em> one event loop.
  */
 final class HashAllowance {
     private static final long BYTES_PER_SECOND = 8 << 20;

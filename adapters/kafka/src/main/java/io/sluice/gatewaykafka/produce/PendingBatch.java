@@ -22,16 +22,22 @@ import net.jpountz.xxhash.XXHash64;
 import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
-/** What a request has for one partition. It is decoded only when it may go, since it may grow a thousandfold. */
+/**
+ * The batch that a Produce request has for one partition. It is decoded only when it may be sent, since decompression
+ * may enlarge it a thousandfold.
+ */
 final class PendingBatch {
     static final Comparator<PendingBatch> OLDEST_FIRST = Comparator.comparingLong(batch -> batch.number);
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
     private static final int WITH_ZSTD = 7;
 
-    /** Bounds the answer. */
+    /** The maximum number of records that a response names as the cause of a refusal. */
     private static final int MAX_BLAMED = 1_000;
-    /** Batches are hashed many at a time, and without a rate. */
+    /**
+     * The factor by which a batch may grow when it is decoded for hashing. Many batches are hashed at a time, without a
+     * rate limit.
+     */
     static final long MAX_HASHED_GROWTH = 16;
 
     private static final XXHash64 HASH = XXHashFactory.safeInstance().hash64();
@@ -46,28 +52,31 @@ final class PendingBatch {
     @Nullable
     ProduceLane lane;
 
-    /** The client's, or else the lane's from its first attempt on. */
+    /** The client's stamp. If the client sent none, the lane's stamp from the first attempt on. */
     @Nullable
     Stamp stamp;
 
     /** Whether an attempt has ended without a known outcome. */
     boolean inDoubt;
 
-    /** Whether its partition has refused it as outside of a transaction, and the home group has not said why. */
+    /**
+     * Whether the partition has refused the batch as outside of a transaction, and the home group has not yet given the
+     * reason.
+     */
     boolean awaitsRecheck;
 
-    /** The answer of the latest {@link TransactionRecheck} that concerns it; null before. */
+    /** The result of the latest {@link TransactionRecheck} that concerns the batch; null before the first. */
     StepOutcome.@Nullable Status rechecked;
 
     long appendTimeMs = RecordDecoder.CREATE_TIME;
 
-    /** In the stream, where offsets begin at 1. */
+    /** The offset of the first record in the stream, whose offsets begin at 1. */
     long firstOffset;
 
     @Nullable
     BatchRefusal refusal;
 
-    /** The indices of the records that caused the refusal. Clients tell the others that they may be sent again. */
+    /** The indices of the records that caused the refusal. Clients report the other records as safe to resend. */
     @Nullable
     BitSet blamed;
 
@@ -77,7 +86,7 @@ final class PendingBatch {
     private int count;
     private int inflatedBytes;
 
-    /** For the messages, from before they are decoded until the batch has its outcome. */
+    /** The memory for the messages, from before they are decoded until the batch has its outcome. */
     private Reservation room = Reservation.NONE;
 
     private int roomBytes;
@@ -87,7 +96,10 @@ final class PendingBatch {
 
     private final int sentBytes;
 
-    /** @param records a view of the request until {@link #keep}; only their beginning if the batch is refused unseen */
+    /**
+     * @param records a view of the request until {@link #keep}; only their beginning if the batch will be refused
+     *     without decoding
+     */
     PendingBatch(ProduceCall call, ProduceLane.Key key, ByteBuffer records, int sentBytes) {
         this.sentBytes = sentBytes;
         this.call = call;
@@ -123,7 +135,7 @@ final class PendingBatch {
         return count;
     }
 
-    /** Before it is decoded, as its header says. */
+    /** Returns the number of records. Before the batch is decoded, that is the number in its header. */
     int likelyCount() {
         return isDecoded() ? count : isCut() ? 0 : RecordDecoder.statedCount(content);
     }
@@ -141,12 +153,14 @@ final class PendingBatch {
         return content.remaining();
     }
 
-    /** What decoding has produced beyond the bytes that arrived. */
+    /** Returns by how many bytes decoding has enlarged the batch. */
     int inflatedBytes() {
         return Math.max(0, inflatedBytes);
     }
 
-    /** Returns false without memory for {@link #decode}. {@code retry} runs when there is some. */
+    /**
+     * Reserves the memory for {@link #decode}. If there is none, returns false and runs {@code retry} when there is.
+     */
     boolean reserve(KafkaClient client, int maxBytes, Runnable retry) {
         roomBytes = isCut() ? 0 : outgrown ? maxBytes : (int) Math.min(maxBytes, RecordDecoder.likelyBytes(content));
         Reservation granted = Reservation.forInput(client.peer(), Math.max(0, roomBytes), retry);
@@ -158,8 +172,8 @@ final class PendingBatch {
     }
 
     /**
-     * Only after {@link #reserve}. Returns why a topic with these configs does not take it, or null. If it is not
-     * decoded then, it needs a larger reservation.
+     * Decodes the batch after {@link #reserve}, and returns why a topic with these configs refuses it, or null. If the
+     * batch is still not decoded after a null result, it needs a larger reservation.
      */
     @Nullable
     BatchRefusal decode(RecordDecoder decoder, TopicConfigs configs, int maxBytes, long nowMs) {
@@ -212,9 +226,10 @@ final class PendingBatch {
     }
 
     /**
-     * One for each record. None if the client would not retry by them, or the batch is broken or inflates too much.
+     * Returns a hash for each record. Returns none if the client is idempotent or never retries, or if the batch is
+     * incomplete, is malformed or grows too much.
      *
-     * @param spareBytes by how much more than usual it may inflate. {@link #inflatedBytes} then tells how much it did
+     * @param spareBytes by how much more than usual the batch may grow. {@link #inflatedBytes} then returns its growth
      */
     long[] hashes(RecordDecoder decoder, int maxBytes, long spareBytes, long seed) {
         inflatedBytes = 0;

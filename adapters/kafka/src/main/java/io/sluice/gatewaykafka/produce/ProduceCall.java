@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One Produce request, from its first batch to its answer. */
+/** One Produce request, from its first batch to its response. */
 final class ProduceCall {
-    /** The heap of a batch without its records, and with its part of the answer. */
+    /** The heap of a batch without its records, but with its part of the response. */
     private static final int BATCH_BYTES = 220;
 
     /** Clients ask again after this time, and so notice a raised limit. */
@@ -26,19 +26,21 @@ final class ProduceCall {
     /** The greatest default pause of Java and librdkafka before they send a refused batch again. */
     private static final int RETRY_BACKOFF_MS = 1_000;
 
-    /** The rest of a request must be read before its refusal. So much is expected of a busy node and network. */
+    /**
+     * The speed at which a busy node is expected to skip the rest of a request, which must be read before its refusal.
+     */
     private static final int SKIPPED_BYTES_PER_MS = 8_000;
 
     final int version;
     final Claim claim = new Claim();
 
-    /** Whether it was overdue while it was still arriving. The rest of its batches are refused then. */
+    /** Whether the request became overdue while it was still arriving. Its remaining batches are then refused. */
     boolean givenBack;
 
-    /** Of its body. */
+    /** The bytes of the body that are still to be read. */
     int unreadBytes;
 
-    /** Null without a valid one, and until the cluster can extend transactions. */
+    /** Null if the request has no valid transactional id, or the cluster cannot extend transactions yet. */
     @Nullable
     String transactionalId;
 
@@ -88,12 +90,12 @@ final class ProduceCall {
         topics.forEach(batches -> batches.forEach(action));
     }
 
-    /** Without its records. */
+    /** Returns the heap of the request without its records. */
     long heapBytes() {
         return heapBytes;
     }
 
-    /** What refuses one of its batches unseen, or null. */
+    /** Returns why the batch must be refused without being decoded, or null. */
     @Nullable
     BatchRefusal problem(PendingBatch batch) {
         if (acks < -1 || acks > 1) {
@@ -106,7 +108,7 @@ final class ProduceCall {
                 : null;
     }
 
-    /** Without an answer, the client never sends a batch again. */
+    /** Returns whether the client expects a response. If not, it never resends a batch. */
     boolean wantsAnswer() {
         return acks != 0;
     }
@@ -115,21 +117,21 @@ final class ProduceCall {
         sentNs = earliestNs;
     }
 
-    /** The client did not send it before this time. */
+    /** Returns the earliest time at which the client may have sent the request. */
     long sentNs() {
         return sentNs;
     }
 
-    /** Whether a refusal that other clients retry may cost this one its records. */
+    /** Returns whether a refusal that other clients retry may make this client drop its records. */
     boolean fearsRefusal() {
         return patience == ClientPatience.SARAMA;
     }
 
     /**
-     * Whether the client may soon stop waiting.
+     * Returns whether the client may soon time out.
      *
-     * @param progressNs when the client last got on
-     * @param writing whether it may be blocked in a write
+     * @param progressNs when the client last made progress
+     * @param writing whether the client may be blocked in a write
      */
     boolean isOverdue(long nowNs, long progressNs, boolean writing) {
         long sinceNs = patience == ClientPatience.SARAMA && progressNs - sentNs > 0 ? progressNs : sentNs;
@@ -147,7 +149,7 @@ final class ProduceCall {
         return arriving;
     }
 
-    /** No further batch comes. */
+    /** Records that all batches of the request have arrived. */
     void arrived() {
         arriving = false;
         completeIfDone();
@@ -195,7 +197,7 @@ final class ProduceCall {
     private void reportDropped(BatchRefusal refusal) {
         String text = "records with acks=0 were dropped as " + refusal.error() + ": use acks=all to see why";
         if (refusal.lacksTopic()) {
-            // Only this makes the client ask for its topics again.
+            // Only a disconnect makes the client refresh its metadata.
             client.disconnect(text);
         } else {
             client.report(text);
@@ -228,7 +230,10 @@ final class ProduceCall {
         owner.toldToWait(Math.max(throttleMs, retries ? RETRY_BACKOFF_MS : 0));
     }
 
-    /** Leaves out the log's start, so that no client takes {@code UNKNOWN_PRODUCER_ID} for the work of retention. */
+    /**
+     * Writes the outcome of one batch. It omits the log start offset, so that no client blames
+     * {@code UNKNOWN_PRODUCER_ID} on retention.
+     */
     private static void write(PendingBatch batch, ResponseWriter out) {
         BatchRefusal refusal = batch.refusal;
         out.put("index", batch.key.partition())

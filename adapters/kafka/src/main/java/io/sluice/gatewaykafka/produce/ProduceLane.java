@@ -19,17 +19,21 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of one connection for one partition. After a refusal that may pass, it sends them again in order. It
- * stamps those of a client without idempotence itself, so that its own retries neither double nor reorder them.
+ * Sends the batches of one connection to one partition. After a temporary refusal it resends them in order. It adds its
+ * own producer stamps to the batches of a client without idempotence, so that these resends neither duplicate nor
+ * reorder records.
  *
- * <p><em>Invariants:</em> no more batches are under way than a stream remembers. After a refusal nothing is sent until
- * all of them have an outcome.
+ * <p><em>Invariants:</em> at most {@link Stamp#REMEMBERED_BATCHES} batches are in flight. After a refusal nothing is
+ * sent until all of them have an outcome.
  */
 final class ProduceLane {
     private static final int FIRST_BACKOFF_MS = 20;
     private static final int MAX_BACKOFF_MS = 1_000;
 
-    /** This node may hear of a new topic later than the client. It looks so often, which takes about 0.6 s. */
+    /**
+     * The number of lookups of an unknown topic, which take about 0.6 s. A new topic may reach this node later than the
+     * client.
+     */
     private static final int TOPIC_ATTEMPTS = 5;
 
     private final ProducingClient owner;
@@ -45,18 +49,21 @@ final class ProduceLane {
     private @Nullable RetryBarrier barrier;
     private @Nullable RefusedRecords refused;
 
-    /** The earliest batch of an idempotent client that was told to come again, and has not been stored since. */
+    /** The stamp of the earliest batch that an idempotent client must resend, and that has not been stored since. */
     private @Nullable Stamp missing;
 
     private @Nullable Stamp lastStored;
 
-    /** Of its own stamps; 0 once a refusal has left a gap in them. */
+    /**
+     * The epoch of the lane's own stamps. It is 0 if the next batch needs a new epoch, as after a refusal that left a
+     * gap.
+     */
     private int epoch;
 
     private int nextSequence;
     private long usedNs;
 
-    /** The name of a topic that the client knows by its id, once that is found. */
+    /** The name of a topic that the client addresses by its id, once the lookup has succeeded. */
     private @Nullable String name;
 
     /** @param topic empty if the client names it by {@code topicId} */
@@ -113,7 +120,7 @@ final class ProduceLane {
         }
     }
 
-    /** Its outcome is being written to the client. */
+    /** Records that the batch's outcome is being written to the client. */
     void answered(PendingBatch batch) {
         usedNs = owner.nowNs();
         if (barrier != null && batch.refusal != null) {
@@ -139,7 +146,7 @@ final class ProduceLane {
         return waiting.isEmpty() ? null : next().call;
     }
 
-    /** Whether only credit or rates could hold back its {@link #next} batch. */
+    /** Returns whether the {@link #next} batch may be sent as soon as credit and rate limits allow. */
     boolean wantsToSend() {
         return !waiting.isEmpty()
                 && !backsOff
@@ -254,9 +261,9 @@ final class ProduceLane {
     }
 
     /**
-     * Whether no earlier batch can be on its way to a stream that does not know the producer. It may have gone to
-     * another node. But a client repeats a batch only when all earlier ones have their outcome, and an idempotent
-     * sarama has only one request open.
+     * Returns whether no earlier batch of the producer can still be on its way to a stream that has no state for that
+     * producer. Such a batch may have gone to another node. But a client resends a batch only when all earlier ones
+     * have their outcome, and an idempotent sarama has only one request open.
      */
     private boolean isOldest(PendingBatch batch) {
         Stamp stamp = batch.identity.stamp();
@@ -280,7 +287,7 @@ final class ProduceLane {
         private final PendingBatch batch;
         private final boolean first;
 
-        /** @param first whether no other batch was under way */
+        /** @param first whether no other batch was in flight */
         Attempt(PendingBatch batch, boolean first) {
             this.batch = batch;
             this.first = first;
@@ -303,7 +310,7 @@ final class ProduceLane {
             owner.underWay(-batch.bytes());
             ErrorCode code = refusal.code;
             batch.inDoubt |= code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL;
-            // A shard may hear of a new topic later than this node.
+            // A new topic may reach a shard later than this node.
             boolean mayPass = code.retryable() || code == ErrorCode.INTERNAL || code == ErrorCode.NOT_FOUND;
             // Only a new attempt reveals whether the cause was an eviction.
             mayPass |= code == ErrorCode.FORBIDDEN && refusal.lacksCause() && clientRenumbers();
@@ -321,7 +328,8 @@ final class ProduceLane {
                 expectAgain(List.of(batch));
                 refuse(batch, BatchRefusal.IN_DOUBT);
             } else {
-                // After a gap librdkafka changes its epoch, which would double a missing batch that is in doubt.
+                // After a gap librdkafka changes its epoch, which would duplicate a missing batch whose outcome is
+                // unknown.
                 refuse(
                         batch,
                         code == ErrorCode.CONFLICT && mayFollowGap(batch) ? BatchRefusal.BEHIND : explained(refusal));
@@ -373,7 +381,7 @@ final class ProduceLane {
         }
     }
 
-    /** The client would soon time out: gives all batches back to it that are not under way. */
+    /** Refuses all batches that are not in flight with a retriable error, because the client would soon time out. */
     void giveBack() {
         if (!waiting.isEmpty() && next().call.wantsAnswer()) {
             askForRetry(BatchRefusal.retry(
@@ -410,7 +418,8 @@ final class ProduceLane {
 
     private void refuse(PendingBatch batch, BatchRefusal reason) {
         if (batch.isIdempotent()) {
-            // Nothing waits for a batch that is refused for good: the stream then judges the gap behind it.
+            // The lane does not wait for a batch with a final refusal. The stream then checks the gap behind that
+            // batch.
             boolean comesAgain = batch.inDoubt || !reason.isFinal();
             missing = followsMissing(batch) ? missing : comesAgain ? batch.stamp : null;
         } else if (batch.stamp != null) {

@@ -32,11 +32,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of one connection: sends the oldest that may go, and pauses the socket while too many wait.
+ * Schedules the produced batches of one connection. It sends the oldest batch that may be sent, and pauses the socket
+ * while too many wait.
  *
- * <p>A client that times out sends again what it has no answer for, which without idempotence doubles records. So
- * shortly before that, all that waits here and in the socket is refused with an error that clients retry.
- * <em>Confined to:</em> the connection's event loop.
+ * <p>A client that times out resends every batch without a response, which duplicates records unless it is idempotent.
+ * So shortly before the timeout, all batches that wait here or in the socket are <em>given back</em>: they are refused
+ * with an error that clients retry. <em>Confined to:</em> the connection's event loop.
  */
 final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private static final int CLIENT_BYTES = 1_200;
@@ -45,10 +46,10 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     /** librdkafka buffers 100,000 records by default. */
     private static final int MAX_HASHES = 250_000;
 
-    /** A client that was let in may write to so many partitions, also if its tenant lacks heap. */
+    /** A client that has logged in may write to this many partitions, even if its tenant lacks heap. */
     private static final int ASSURED_LANES = 64;
 
-    /** Fewer than a connection may have open, so that each pause is known here. */
+    /** Below the limit of a connection's open requests, so that this class causes, and can measure, each pause. */
     private static final int MAX_CALLS = 200;
 
     private static final int MAX_UNDER_WAY_BYTES = 4 << 20;
@@ -56,7 +57,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private static final int WATCH_MS = 200;
     private static final int IDLE_WATCH_MS = 5_000;
 
-    /** So long before its refusal, a request may get more credit. */
+    /** For this time before its refusal, a request may get more credit. */
     private static final long RESCUE_NS = TimeUnit.SECONDS.toNanos(4);
 
     private static final long LANE_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -68,7 +69,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     final AdapterAppender appender;
 
-    /** For the stamps of batches that have none. */
+    /** The producer id for the stamps of batches that have none. */
     final long producerId;
 
     final KafkaClient client;
@@ -81,7 +82,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private final Map<ProduceLane.Key, ProduceLane> lanes = new HashMap<>(2);
     private final Set<ProduceLane> busy = new LinkedHashSet<>(2);
 
-    /** From the oldest open one on, since answers leave in order. */
+    /** The requests from the oldest open one on, since responses are written in order. */
     private final ArrayDeque<ProduceCall> calls = new ArrayDeque<>(2);
 
     private long lastNumber;
@@ -144,7 +145,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         return nowNs() - toldToWaitUntilNs < 0;
     }
 
-    /** An answer makes the client pause for that time. */
+    /** Records that a response makes the client pause for that time. */
     void toldToWait(long ms) {
         long untilNs = nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
         toldToWaitUntilNs = untilNs - toldToWaitUntilNs > 0 ? untilNs : toldToWaitUntilNs;
@@ -170,7 +171,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         calls.forEach(call -> call.forEachBatch(action));
     }
 
-    /** The first fields of a request have arrived. */
+    /** Adds a request whose first fields have arrived. */
     void begin(ProduceCall call) {
         call.sentAt(ages.arrived(0, nowNs()));
         neverRepeats = !call.wantsAnswer();
@@ -199,7 +200,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         sendSoon();
     }
 
-    /** A batch that overtakes no other is decoded out of its request, without a copy of its records. */
+    /** Sends a batch that overtakes no other directly from its request's buffer, without a copy of its records. */
     private void sendAtOnce(ProduceLane lane, PendingBatch batch) {
         if (waitingRecordBytes == batch.bytes()
                 && lane.wantsToSend()
@@ -213,13 +214,13 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         }
     }
 
-    /** A piece of a request has been taken. */
+    /** Accounts for a piece of a request that was read. */
     void arrived(int bytes) {
         ages.arrived(bytes, nowNs());
         pauseIfFull();
     }
 
-    /** No further batch of that request comes. */
+    /** Records that all batches of the request have arrived. */
     void ended(ProduceCall call) {
         call.arrived();
         pauseIfFull();
@@ -263,13 +264,16 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         }
     }
 
-    /** Most clients have five requests open at most. Those are all read, so that their ages are exact. */
+    /**
+     * Removes completed requests, and pauses or resumes the socket. Most clients have at most five requests open. Those
+     * are normally all read, so that their ages are exact.
+     */
     private void pauseIfFull() {
         while (!calls.isEmpty() && calls.element().isDone()) {
             hold(-calls.remove().heapBytes());
             answeredNs = nowNs();
         }
-        // A request that is still arriving frees its own bytes only when the socket is read on.
+        // A request that is still arriving frees its own bytes only if reading continues.
         boolean arriving = !calls.isEmpty() && calls.getLast().isArriving();
         long freedBytes = waitingBytes - (arriving ? calls.getLast().heapBytes() : 0);
         boolean full = calls.size() >= MAX_CALLS
@@ -394,7 +398,10 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         return hashes;
     }
 
-    /** Returns whether there is room for so many more in {@link RefusedRecords}. Less than 0 gives back. */
+    /**
+     * Charges the heap for {@code count} more hashes in {@link RefusedRecords}, and returns false if they do not fit. A
+     * negative count releases heap.
+     */
     boolean chargeHashes(int count) {
         long bytes = (long) HASH_BYTES * count;
         if (count > 0 && (hashCount + count > MAX_HASHES || heap.refusal(bytes) != null)) {
@@ -430,13 +437,16 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         watch();
     }
 
-    /** A client that can hardly be refused first gets more credit. */
+    /**
+     * Returns whether the request is overdue. If a refusal could make its client drop records, the request first gets
+     * more credit.
+     */
     private boolean mustGiveBack(@Nullable ProduceCall call, long nowNs) {
         if (call == null) {
             return false;
         }
         boolean writing = paused || heldUp || calls.getLast().isArriving();
-        // An answer begins the wait for the next one anew, but does not end a write that is blocked.
+        // A response restarts the client's wait for the next one, but does not end a write that is blocked.
         long sinceNs = calls.getLast().isArriving() ? calls.getLast().sentNs() : paused ? pausedNs : answeredNs;
         sinceNs = sinceNs - answeredNs < 0 ? sinceNs : answeredNs;
         if (call.fearsRefusal() && call.isOverdue(nowNs + RESCUE_NS, sinceNs, writing)) {
@@ -451,7 +461,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         return nowNs() - refuseUntilNs < 0;
     }
 
-    /** A retry has come, so the socket holds no older request. */
+    /** Stops refusing the backlog, since a retry shows that the socket contains no older request. */
     void retried(ProduceCall call) {
         if (refusesBacklog()) {
             refuseUntilNs = nowNs();
@@ -470,7 +480,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         busy.forEach(lane -> lane.notOpened(group, refusal.reason));
     }
 
-    /** Charges the records of a batch that waits. Less than 0 gives back. */
+    /** Charges the memory for the records of a waiting batch. A negative value releases it. */
     void holdRecords(long bytes) {
         waitingRecordBytes += bytes;
         hold(bytes);
@@ -483,7 +493,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         }
     }
 
-    /** The gateway charges these bytes. */
+    /** Counts the bytes in flight, which the gateway's core charges. */
     void underWay(long moreBytes) {
         underWayBytes += moreBytes;
     }

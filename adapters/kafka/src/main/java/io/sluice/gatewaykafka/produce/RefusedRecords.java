@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The hashes of the records that a client without idempotence must send to a partition again, in their first order.
+ * Stores the hashes of the records that a client without idempotence must resend to a partition, in their original
+ * order.
  *
  * <p>Such a client may begin to retry before it has read all refusals. It then leaves a gap, between its batches or
- * inside one, which only the records show. Records with equal bytes and timestamps count as one. Without room for the
- * hashes, or when the client seems to have given up, all are forgotten.
+ * inside one, which only the records reveal. Records with equal bytes and timestamps count as one. All hashes are
+ * dropped if there is no heap for them, or if the client appears to have stopped retrying.
  */
 final class RefusedRecords {
-    /** A retry waits in the socket behind the other batches. */
+    /** The extra waiting time for each refused batch, since a retry waits in the socket behind those batches. */
     private static final long PATIENCE_FOR_EACH_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long MAX_PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
@@ -37,7 +38,10 @@ final class RefusedRecords {
         return owed.isEmpty();
     }
 
-    /** These batches were let in and are given back, so they are older than all that is owed. */
+    /**
+     * Adds batches that were accepted first and refused later. They are older than all records that are expected
+     * already.
+     */
     void addFirst(List<PendingBatch> batches) {
         progressNs = owner.nowNs();
         passed.clear();
@@ -53,7 +57,7 @@ final class RefusedRecords {
         }
     }
 
-    /** The batch is refused on arrival. */
+    /** Adds a batch that is refused on arrival. */
     void addLast(PendingBatch batch) {
         endsEarly |= batch.isCut();
         addLast(endsEarly ? new long[0] : hashesOrForget(batch));
@@ -68,7 +72,10 @@ final class RefusedRecords {
         }
     }
 
-    /** Whether the batch leaves no gap. If not, it must be refused. */
+    /**
+     * Returns whether the batch may be sent: it leaves no gap, or the wait for the missing records is over. Otherwise
+     * it must be refused.
+     */
     boolean admits(PendingBatch batch) {
         long[] hashes = hashesOrForget(batch);
         long patienceNs = Math.min(MAX_PATIENCE_NS, RetryBarrier.RETRY_NS + PATIENCE_FOR_EACH_NS * refusedCount);

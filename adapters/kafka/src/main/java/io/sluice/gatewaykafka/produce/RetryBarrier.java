@@ -4,24 +4,28 @@ import io.sluice.gatewaykafka.records.BatchIdentity;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a partition's order after its client was told to send a batch again. Later batches are under way by then, and
- * would overtake the retry. So they are refused until it has come, or until the client seems to have given up.
+ * Preserves the order of a partition after a batch was refused with a retriable error. The client has sent later
+ * batches by then, which would overtake the retry. So they are refused until the retry arrives, or until the client
+ * appears to have dropped the batch.
  */
 final class RetryBarrier {
     /** Longer than the greatest default backoff of Java and librdkafka. */
     static final long RETRY_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A retry that follows a refusal sooner was sent before the client heard of that, so a gap may follow it. */
+    /**
+     * A retry that follows a refusal within this time was sent before the client received that refusal, so a gap may
+     * follow it.
+     */
     private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** For clients without a backoff. */
+    /** After so many early retries the barrier opens anyway, since some clients have no back-off. */
     private static final int MAX_EARLY_RETRIES = 3;
 
     final BatchRefusal reason;
 
     private final BatchIdentity awaited;
 
-    /** Of the awaited batch until its refusal is written; then 0. */
+    /** The number of the awaited batch until its refusal is written, and then 0. */
     private long untoldNumber;
 
     private long toldNs;

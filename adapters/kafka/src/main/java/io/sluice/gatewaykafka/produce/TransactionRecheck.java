@@ -13,11 +13,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the home group about the batches that partitions have refused as outside of a transaction. A partition does not
- * know whether its topic was recreated, the transaction has timed out, or its producer is fenced.
+ * Asks the home group why partitions have refused batches as outside of a transaction. A partition cannot distinguish
+ * whether its topic was recreated, the transaction has timed out, or the producer is fenced.
  *
- * <p><em>Invariants:</em> such a batch is sent again only after the answer {@code DONE}, since it could enter its
- * producer's next transaction. A connection has one question under way. <em>Confined to:</em> its event loop.
+ * <p><em>Invariants:</em> such a batch is resent only after the response {@code DONE}, since it could otherwise enter
+ * its producer's next transaction. A connection has at most one recheck in flight. <em>Confined to:</em> the
+ * connection's event loop.
  */
 final class TransactionRecheck {
     private static final int RETRY_MS = 500;
@@ -45,22 +46,22 @@ final class TransactionRecheck {
                 && batch.writer() != null;
     }
 
-    /** Why a waiting batch must not be sent any more, or null. */
+    /** Returns why a waiting batch must no longer be sent, or null. */
     @Nullable
     BatchRefusal refusalOf(PendingBatch batch) {
         if (client.hasHungUp() && batch.writer() != null && batch.call.wantsAnswer()) {
-            // Its producer repeats it or aborts, over another connection.
+            // The producer resends the batch or aborts, over another connection.
             return HUNG_UP;
         } else if (batch.rechecked != Status.TIMED_OUT) {
             return batch.rechecked == null || batch.rechecked == Status.DONE ? null : NOT_OPEN;
         }
-        // librdkafka takes the usual error for the work of a newer instance, and gives up.
+        // librdkafka treats the usual error as fencing by a newer instance, which is fatal.
         return new BatchRefusal(
                 ClientSoftware.LIBRDKAFKA.equals(client.software()) ? KafkaError.UNKNOWN_PRODUCER_ID : NOT_OPEN.error(),
                 "the transaction has timed out: abort it, and commit sooner or raise transaction.timeout.ms");
     }
 
-    /** Does nothing while a question is under way. The lanes are advanced again after each. */
+    /** Sends a recheck for the batch, unless one is in flight. The lanes are advanced again after each recheck. */
     void ask(PendingBatch batch, KafkaTopic topic) {
         if (asking) {
             return;
@@ -88,8 +89,9 @@ final class TransactionRecheck {
     }
 
     /**
-     * {@code DONE} holds for the refused batches of one partition. Any other answer dooms the transaction, and so holds
-     * for all batches of its producer, also those that have arrived since the question.
+     * Stores a recheck's result in the batches to which it applies. {@code DONE} applies to the refused batches of one
+     * partition. Any other result means that the transaction must abort, so it applies to all batches of the producer,
+     * including those that arrived after the recheck was sent.
      */
     private void note(TransactionStep step, ProduceLane.Key key, Status status) {
         owner.forEachBatch(batch -> {

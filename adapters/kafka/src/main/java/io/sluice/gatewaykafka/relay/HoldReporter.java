@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Tells coordinators which relayed connections of one event loop are held back, from
- * {@link FormatFeature#RELAYED_HOLDS} on. A report is {@code u8 continues}, and an i64 id for each such connection.
+ * Reports to coordinators which relayed connections of one event loop are held, from
+ * {@link FormatFeature#RELAYED_HOLDS} on. A report is {@code u8 continues}, and an i64 id for each held connection.
  * {@link ReportedHolds} reads it. <em>Confined to:</em> the loop.
  */
 final class HoldReporter {
@@ -41,7 +41,7 @@ final class HoldReporter {
     /** The nodes that expect a further report. */
     private Set<Integer> expecting = Set.of();
 
-    /** No id of an earlier start of this node may come again. */
+    /** Starts at random, so that ids from an earlier start of this node are not reused. */
     private long lastId = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
 
     private record Reported(long id, ConnectionHold hold) {}

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One message on the {@link NodeBus}. Its layout is part of the format.
  *
- * @param from where the piece that it has, or asks for, begins in the body of the request or answer
- * @param totalBytes of the body that it has a piece of
+ * @param from where the piece that the message carries or requests begins in the body of the request or response
+ * @param totalBytes the size of that whole body
  */
 record RelayMessage(Kind kind, CallId call, int from, int totalBytes, byte[] body) {
-    /** A larger request or answer crosses the bus in its tenant's turn, and needs room in the heap account. */
+    /** A larger request or response waits for its tenant's earlier large transfers, and must fit the heap account. */
     static final int SMALL_BYTES = 16 * 1024;
 
     /** All tenants share the bus. So a body crosses it in pieces, each when the receiver asks for it. */
@@ -36,7 +36,7 @@ record RelayMessage(Kind kind, CallId call, int from, int totalBytes, byte[] bod
         ANSWER(false),
         /** The node does not have the call, or does not coordinate now. Another attempt may succeed. */
         UNKNOWN(false),
-        /** The node has no room for the call, or does not know its version. */
+        /** The node lacks heap for the call, or does not support its version. */
         DECLINED(false),
         /** Has the reason why the client's connection must close. */
         FAILED(false),

@@ -26,13 +26,14 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Sends the requests of one event loop to their coordinators, and polls until each has its answer.
+ * Sends the consumer group requests of one event loop to their coordinators, and polls until each has its response.
  *
  * <p>It repeats a request that was lost, or whose coordinator has changed, as a client would after a broken connection.
- * When it gives up, this node's own handler answers, with the error of a node that is not the coordinator.
+ * When the attempts are used up, this node's own handler responds, with the error of a node that is not the
+ * coordinator.
  *
- * <p><em>Invariants:</em> a tenant has at most one piece of a large request or answer on the bus, unless a piece
- * seemed lost. <em>Confined to:</em> the loop.
+ * <p><em>Invariants:</em> a tenant has at most one piece of a large request or response on the bus, unless a piece
+ * appeared to be lost. <em>Confined to:</em> the loop.
  */
 public final class RelaySender {
     private static final Set<KafkaApi> RELAYED = Set.of(
@@ -54,7 +55,10 @@ public final class RelaySender {
     private static final int TICK_MS = 100;
     private static final int POLL_MS = 500;
 
-    /** Without a sign of the coordinator. It outlasts an election, and the time until a silent node is replaced. */
+    /**
+     * How long a call waits without a message from the coordinator. It outlasts an election, and the time until a
+     * silent node is replaced.
+     */
     private static final int PATIENCE_MS = 8_000;
 
     private static final int MAX_ATTEMPTS = 16;
@@ -67,7 +71,7 @@ public final class RelaySender {
     private final HoldReporter holds;
     private final Map<CallId, Call> calls = new LinkedHashMap<>();
 
-    /** By tenant, the calls that have something large to move. The first one is on the bus. */
+    /** By tenant, the calls that have a large request or response to transfer. Only the first one uses the bus. */
     private final Map<Long, ArrayDeque<Call>> turns = new HashMap<>();
 
     /** Messages for an earlier start of this node must match no call. */
@@ -76,7 +80,7 @@ public final class RelaySender {
     private boolean ticking;
 
     private enum Stage {
-        /** The request waits for its tenant's turn. */
+        /** The request waits behind other large transfers of its tenant. */
         UNSENT,
         SENT,
         /** A large answer waits at the coordinator. */
@@ -96,13 +100,19 @@ public final class RelaySender {
         int silentMs;
         int sinceSentMs;
 
-        /** Since the latest piece was sent or asked for. Only the reply to such a poll shows that it was lost. */
+        /**
+         * Whether a poll was sent after the latest piece was sent or requested. Only the reply to such a poll shows
+         * that the piece was lost.
+         */
         boolean polled;
 
         /** Where the latest piece of the request begins. */
         int sentFrom;
 
-        /** Has the length of the whole answer from its first piece on, and is charged to the client. */
+        /**
+         * The response as far as it has arrived. It has its full length from the first piece on, and is charged to the
+         * client.
+         */
         byte[] taken = new byte[0];
 
         int takenBytes;
@@ -134,7 +144,10 @@ public final class RelaySender {
                 && (api != KafkaApi.LIST_GROUPS || GroupCoordinators.listedHome(client) != null);
     }
 
-    /** As a {@link KafkaHandler}, for a request that this {@link #takes}. The caller charges the copy of the body. */
+    /**
+     * Relays a request for which {@link #takes} is true, with the contract of a {@link KafkaHandler}. The caller
+     * charges the copy of the body.
+     */
     public Future<KafkaResponse> relay(KafkaClient client, KafkaApi api, int version, ByteBuf body) {
         Call call = new Call(client, RelayedRequest.of(client, api, version, body, holds.idOf(client, api)));
         attempt(call);
@@ -146,7 +159,10 @@ public final class RelaySender {
         return otherCoordinator(node, client);
     }
 
-    /** {@link #NOBODY} if this node serves the consumer groups of that client itself. */
+    /**
+     * Returns the node that coordinates the client's consumer groups, or {@link #NOBODY} if this node serves them
+     * itself.
+     */
     static int otherCoordinator(KafkaNode node, KafkaClient client) {
         GroupView home = client.tenant().groups().get(client.group());
         int id = home == null || !node.cluster().relays()
@@ -185,7 +201,7 @@ public final class RelaySender {
         call.sinceSentMs = 0;
         call.polled = false;
         if (call.silentMs >= PATIENCE_MS || call.coordinatorId != otherCoordinator(call.client)) {
-            // It has waited for its turn in vain. The next tick ends this attempt.
+            // The call has timed out, or its coordinator has changed, while it waited. The next tick ends this attempt.
             call.stage = Stage.LOST;
         } else if (call.stage == Stage.READY) {
             bus.send(

@@ -46,7 +46,7 @@ final class RelayServer {
     private final GroupRelay.Events events;
     private final Map<CallId, Call> calls = new HashMap<>();
 
-    /** Each tenant may hold one large answer without room for it, so that its rebalances and readers go on. */
+    /** Each tenant may buffer one large response beyond its heap limit, so that its rebalances and readers continue. */
     private final Set<Long> overdrawnTenants = new HashSet<>();
 
     /** By node and loop, with the number 0. */
@@ -170,7 +170,7 @@ final class RelayServer {
             return;
         }
         if (request.body().length > RelayMessage.SMALL_BYTES) {
-            // This ends its turn on the bus.
+            // This lets the tenant's next large transfer use the bus.
             tell(call.id, Kind.WORKING);
         }
         call.client.inTurn(() -> request.serve(handlers, call.client)

@@ -7,13 +7,14 @@ import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
 
 /**
- * What the {@link HoldReporter} of one other event loop has told. While its reports are overdue, the relay itself is
- * slow, so all its connections count as held. <em>Confined to:</em> one event loop; its holds are safe for any thread.
+ * Stores the latest report of the {@link HoldReporter} of one other event loop. While its reports are overdue, the
+ * relay itself is slow, so all its connections count as held. <em>Confined to:</em> one event loop; the holds that it
+ * returns are safe for any thread.
  */
 final class ReportedHolds {
     private static final int OVERDUE_MS = 3 * HoldReporter.REPORT_MS;
 
-    /** By then the node is taken for dead, and its clients have had time to connect to another one. */
+    /** After this time the node counts as dead, and its clients have had time to connect to another one. */
     private static final int MAX_SILENT_MS = 30_000;
 
     private final Timers timers;

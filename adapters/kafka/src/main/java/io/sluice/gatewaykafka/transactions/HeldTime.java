@@ -10,22 +10,25 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells each queue group for how long one event loop has held its clients back, so that this time does not count for
+ * Reports to each queue group for how long one event loop has held its clients, so that this time does not count for
  * the timeouts of its transactions (docs/adr/0241).
  *
- * <p><em>Invariants:</em> a group has at most one report under way, however many of its clients wait. <em>Confined
+ * <p><em>Invariants:</em> a group has at most one report in flight, however many of its clients wait. <em>Confined
  * to:</em> the event loop.
  */
 public final class HeldTime {
     private static final int REPORT_MS = 250;
 
-    /** Between the reports to a group that has no transactional ids, or refuses them. */
+    /** The pause between reports to a group that has no transactional ids, or that refuses the reports. */
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Timers timers;
     private final Map<Key, Reporter> reporters = new HashMap<>();
 
-    /** Tenants choose the names. Being comparable, keys with equal hashes still take logarithmic time. */
+    /**
+     * Identifies a queue group. It is comparable, so that lookups stay fast even if a tenant chooses names with equal
+     * hashes.
+     */
     private record Key(long tenantId, String group) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
@@ -52,7 +55,7 @@ public final class HeldTime {
         }
     }
 
-    /** That client has a transaction, so its group gets the next report without delay. */
+    /** Ends the pause between the reports to the client's group, because the client has a transaction. */
     public void endQuiet(KafkaClient client) {
         Reporter reporter = reporters.get(new Key(client.principal().tenantId(), client.group()));
         if (reporter != null) {
@@ -60,13 +63,13 @@ public final class HeldTime {
         }
     }
 
-    /** Exists while a group's clients wait. It reports through the session of the latest one. */
+    /** Sends the reports to one group while its clients wait, through the session of the client that was held last. */
     private final class Reporter {
         private final Key key;
         private KafkaClient latest;
         private KafkaClient asking;
 
-        /** What the report under way has; 0 without one. */
+        /** The held time in the report that is in flight, or 0 if none is. */
         private long askedNs;
 
         private long countedUntilNs;
@@ -91,7 +94,7 @@ public final class HeldTime {
 
         void report() {
             long nowNs = timers.nowNs();
-            // An ended session gives no answer.
+            // An ended session delivers no response, so its report is sent again.
             if (asking.gateway().hasEnded()) {
                 unreportedNs += askedNs;
                 askedNs = 0;

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The answer to a request that takes several questions to shards. Each is an operation of the tenant, and what they
- * find is charged to its heap. <em>Confined to:</em> one event loop.
+ * Builds the response to a request that needs several queries to shards. Each query is an operation of the tenant, and
+ * the results are charged to its heap. <em>Confined to:</em> one event loop.
  */
 final class PagedResponse {
     private static final int THROTTLED_PAUSE_MS = 100;
@@ -34,7 +34,10 @@ final class PagedResponse {
         return response.future();
     }
 
-    /** Waits while the tenant is throttled, since a client that began again might never reach the last page. */
+    /**
+     * Sends a query. It waits while the tenant is throttled, since a client that started again might never reach the
+     * last page.
+     */
     <P> void ask(Supplier<Future<QueueAdmin.Paged<P>>> question, Consumer<P> found, Runnable unanswered) {
         question.get().onFailure(this::fail).onSuccess(paged -> {
             P page = paged.page();
@@ -48,7 +51,7 @@ final class PagedResponse {
         });
     }
 
-    /** Takes the step in another turn of the event loop, unless the connection has ended. */
+    /** Runs the step as a later task of the event loop, unless the connection has ended. */
     void later(Runnable step) {
         client.gateway().after(0, () -> run(step));
     }
@@ -71,7 +74,11 @@ final class PagedResponse {
         response.tryFail(failure);
     }
 
-    /** @throws Refusal if the answer may not grow by so much */
+    /**
+     * Charges the heap for more results.
+     *
+     * @throws Refusal if the response may not grow by that much
+     */
     void keep(long bytes) {
         long total = charge.bytes() + bytes;
         if (total > RequestCosts.MAX_RESPONSE_BYTES) {

@@ -7,11 +7,15 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import io.sluice.protocol.ErrorCode;
 import io.sluice.queuegroups.api.transaction.StepOutcome;
 
-/** Kafka's errors for the outcomes of steps. */
+/** Maps the outcomes of transaction steps to Kafka's errors. */
 public final class StepErrors {
     private StepErrors() {}
 
-    /** Leaves an event for a limit, since these answers have no text. @param fenced as this version calls it */
+    /**
+     * Returns the error for a status. A limit is also recorded as an event, since these responses have no text.
+     *
+     * @param fenced the error for a fenced producer in the request's version
+     */
     public static KafkaError of(KafkaClient client, StepOutcome.Status status, KafkaError fenced) {
         return switch (status) {
             case DONE -> KafkaError.NONE;
@@ -32,9 +36,10 @@ public final class StepErrors {
     }
 
     /**
-     * For AddPartitionsToTxn, which Java sends in the background. If {@code UNKNOWN_PRODUCER_ID} arrives during an
-     * abort, the producer waits for ever for an epoch that it never asks for. It gets that error only the second time:
-     * a producer that missed the beginning of its transaction sends no abort, and goes on only with a new epoch.
+     * Returns the error for AddPartitionsToTxn, which Java sends in the background. If {@code UNKNOWN_PRODUCER_ID}
+     * arrives during an abort, the producer waits forever for an epoch that it never requests. So it gets that error
+     * only the second time. It needs the error then, because a producer that missed the beginning of its transaction
+     * sends no abort, and continues only with a new epoch.
      */
     static KafkaError ofAdding(KafkaClient client, StepOutcome outcome, KafkaError fenced) {
         boolean abortable = outcome.status() == StepOutcome.Status.TIMED_OUT
@@ -44,7 +49,10 @@ public final class StepErrors {
         return abortable ? KafkaError.TRANSACTION_ABORTABLE : of(client, outcome.status(), fenced);
     }
 
-    /** For TxnOffsetCommit. After a timeout, clients take it as a commit that has lost a rebalance, and abort. */
+    /**
+     * Returns the error for TxnOffsetCommit. After a timeout it is that of a commit which has lost a rebalance, so that
+     * clients abort.
+     */
     public static KafkaError ofStaging(KafkaClient client, StepOutcome.Status status) {
         return status == StepOutcome.Status.TIMED_OUT
                 ? KafkaError.ILLEGAL_GENERATION

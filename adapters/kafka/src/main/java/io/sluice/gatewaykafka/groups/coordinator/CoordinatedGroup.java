@@ -38,17 +38,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer group while this node coordinates it: its members and its offsets. Futures fail with a
+ * The members and offsets of one consumer group, while this node coordinates it. Its futures fail with a
  * {@link GroupRefusal}.
  *
- * <p><em>Invariants:</em> an answer about offsets follows a command in the log, so a deposed coordinator gives none.
- * <em>Confined to:</em> the group's event loop.
+ * <p><em>Invariants:</em> a response about offsets is sent only after a command in the log, so a coordinator that was
+ * replaced sends none. <em>Confined to:</em> the group's event loop.
  */
 public final class CoordinatedGroup {
     private static final int MAX_OFFSET_BYTES = 2 << 20;
     private static final long RETENTION_WITHOUT_OFFSETS_MS = TimeUnit.MINUTES.toMillis(10);
 
-    /** A group without members stays loaded so long after a commit, since the next one is likely. */
+    /** A group without members stays loaded for this time after a commit, since another commit is likely. */
     private static final int LINGER_MS = 10_000;
 
     private static final int HOLD_BYTES = 160;
@@ -70,13 +70,13 @@ public final class CoordinatedGroup {
     private final OutdatedClients<ClientName> outdated = new OutdatedClients<>(OUTDATED_CLIENT_MS);
     private final OutdatedClients<String> lostMembers = new OutdatedClients<>(LOST_MEMBER_MS);
 
-    /** By member id, for the connection on which each was last heard. */
+    /** By member id, the hold state of the connection on which the member's latest request arrived. */
     private final Map<String, ConnectionHold> holds = new HashMap<>();
 
     private long lingerMs;
     private boolean deleted;
 
-    /** Bounds how often refused commits make it go through all offsets. */
+    /** Whether a commit that does not fit may scan all offsets for void ones. This is allowed once in each tick. */
     private boolean mayPrune = true;
 
     CoordinatedGroup(ConsumerGroupKey key, KafkaNode node, GroupSessionState sessionState) {
@@ -103,7 +103,7 @@ public final class CoordinatedGroup {
         return sessionState.nowNs();
     }
 
-    /** Notes the connection of a member, so that its timeouts stand still while that is held back. */
+    /** Records the connection of a member, so that the member's timeouts pause while that connection is held. */
     public void heardOn(String memberId, ConnectionHold hold) {
         if (members().has(memberId)) {
             holds.put(memberId, hold);
@@ -140,7 +140,10 @@ public final class CoordinatedGroup {
         return protocols.heartbeat(who, generation, () -> surroundings.catalog(permissions));
     }
 
-    /** A group that loses its last member begins a new generation. So this one has lost its state in another way. */
+    /**
+     * Records a client that names a generation which the empty group should have passed. A group begins a new
+     * generation when its last member leaves, so this group must have lost its state in another way.
+     */
     private void noteIfOutdated(ClientName client, MemberIdentity who, int generation) {
         ConsumerGroupEntries.Head head = members().head();
         if (head.memberCount() == 0 && !who.memberId().isEmpty() && generation >= Math.max(1, head.generation())) {
@@ -159,7 +162,10 @@ public final class CoordinatedGroup {
         return changesFor(offsets).compose(sessionState::write);
     }
 
-    /** As in Kafka, a transaction need not name a member, and one that does may commit during a rebalance. */
+    /**
+     * Stages offsets in a transaction. As in Kafka, a transaction need not name a member, and one that does may commit
+     * during a rebalance.
+     */
     public Future<StepOutcome.Status> stage(
             ClientName client,
             String name,
@@ -192,7 +198,10 @@ public final class CoordinatedGroup {
                 : members().admitCommit(who, generation, offsets);
     }
 
-    /** Completes at once. */
+    /**
+     * Returns the changes of entries that store these offsets, or a refusal if they do not fit. The future is already
+     * complete.
+     */
     private Future<Map<String, String>> changesFor(List<CommittedOffset> offsets) {
         Map<String, String> changes = stored.commit(key.groupId(), members().head(), offsets);
         lingerMs = LINGER_MS;
@@ -214,7 +223,7 @@ public final class CoordinatedGroup {
         return moreBytes <= 0 || sessionState.offsetBytes() + moreBytes <= MAX_OFFSET_BYTES;
     }
 
-    /** Checks the member that an OffsetFetch names. Clients that are no members have a negative epoch. */
+    /** Checks the member that an OffsetFetch names. A client that is not a member sends a negative epoch. */
     public Future<Void> admitFetch(String memberId, int epoch) {
         KafkaError error = epoch >= 0 && members() instanceof EpochMembership
                 ? members().admitCommit(new MemberIdentity(memberId, null), epoch, List.of())
@@ -222,7 +231,10 @@ public final class CoordinatedGroup {
         return error == KafkaError.NONE ? Future.succeededFuture() : GroupRefusal.of(error);
     }
 
-    /** They stay until their room is needed, since the deletion of a topic may be undone. */
+    /**
+     * Returns the changes that remove the offsets of deleted topics. Such offsets stay until their space is needed,
+     * since a topic may be undeleted.
+     */
     private Map<String, String> removalOfVoidOffsets() {
         Map<String, String> removal = new LinkedHashMap<>();
         GroupView home = key.homeIfCoordinatedBy(node);
@@ -237,7 +249,11 @@ public final class CoordinatedGroup {
         return removal;
     }
 
-    /** @param names of their entries; null for all */
+    /**
+     * Reads the committed offsets.
+     *
+     * @param names the names of the offsets' entries; null for all
+     */
     public Future<ReadOffsets> offsets(@Nullable Set<String> names) {
         Map<String, String> entries = stored.entries();
         long storedBytes = names == null || transacted.copiesAll(names)
@@ -249,7 +265,7 @@ public final class CoordinatedGroup {
     }
 
     /**
-     * Completes with the topics whose offsets stay, since members subscribe to them.
+     * Deletes offsets, and completes with the topics whose offsets stay because members subscribe to them.
      *
      * @param namesByTopic the names of the offsets' entries
      */
@@ -267,7 +283,11 @@ public final class CoordinatedGroup {
         return sessionState.write(removal).map(subscribed);
     }
 
-    /** @param permitted whether the caller may delete the offsets of a queue */
+    /**
+     * Deletes the group, if it has no members.
+     *
+     * @param permitted whether the caller may delete the offsets of a queue
+     */
     public Future<Void> delete(Predicate<String> permitted) {
         if (!exists() || members().phase() != GroupPhase.EMPTY) {
             return GroupRefusal.of(exists() ? KafkaError.NON_EMPTY_GROUP : KafkaError.GROUP_ID_NOT_FOUND);
@@ -275,14 +295,14 @@ public final class CoordinatedGroup {
         if (!stored.offsets().stream().map(CommittedOffset::queue).allMatch(permitted)) {
             return GroupRefusal.of(KafkaError.GROUP_AUTHORIZATION_FAILED);
         }
-        // Leaving would also succeed for a deposed coordinator.
+        // Write the deletion first: a release alone would also succeed for a coordinator that was replaced.
         deleted = true;
         return sessionState
                 .write(stored.deletion(sessionState.pendingNames()))
                 .onSuccess(done -> sessionState.release(0));
     }
 
-    /** Asked after the claim, which may have taken so long that a request is outdated. */
+    /** Returns whether this node still coordinates the group. It is checked after the claim, which may take long. */
     boolean serves() {
         return !deleted && !sessionState.hasEnded() && key.homeIfCoordinatedBy(node) != null;
     }
@@ -317,7 +337,10 @@ public final class CoordinatedGroup {
         private Future<Void> latest = Future.succeededFuture();
         private long storeCount;
 
-        /** Without room for the members, the head suffices: they join the next coordinator as new ones. */
+        /**
+         * Stores the members. If they do not fit, only the head is stored, and they join the next coordinator as new
+         * members.
+         */
         @Override
         public Future<Void> store(ConsumerGroupEntries.Head head, Map<String, String> entries) {
             long number = ++storeCount;
@@ -337,7 +360,7 @@ public final class CoordinatedGroup {
             latest = Future.succeededFuture();
         }
 
-        /** Charges an advance, which the next {@link #pass} corrects. */
+        /** Charges the heap in advance. The next {@link #pass} corrects the charge. */
         @Override
         public boolean reserve(long bytes) {
             String refusal = membersHeap.refusal(bytes);

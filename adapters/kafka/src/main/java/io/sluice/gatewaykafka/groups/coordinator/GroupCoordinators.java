@@ -25,7 +25,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Brings a call from its client's event loop to that of its consumer group, and back. Safe for any thread. */
+/**
+ * Passes a call from its client's event loop to the loop of its consumer group, and the result back. Safe for any
+ * thread.
+ */
 public final class GroupCoordinators {
     private final KafkaNode node;
 
@@ -54,8 +57,8 @@ public final class GroupCoordinators {
     }
 
     /**
-     * The client's queue group if this broker lists its consumer groups. Clients join the lists of all brokers, so only
-     * the one that they know as the coordinator does.
+     * Returns the client's queue group if this broker lists its consumer groups, else null. Clients merge the lists of
+     * all brokers, so only the broker that is advertised as the coordinator lists groups.
      */
     public static @Nullable GroupView listedHome(KafkaClient client) {
         GroupView home = client.tenant().groups().get(client.group());
@@ -89,8 +92,9 @@ public final class GroupCoordinators {
     }
 
     /**
-     * A {@link #call} that names a member, or none by an empty id. The group notes the client's connection. The time on
-     * the group's loop counts in the tenant's turn afterwards, since even a small request can match and assign.
+     * Makes a {@link #call} for a member, or for none if the id is empty. The group records the member's connection.
+     * The time on the group's loop is then charged to the tenant in fair queuing, since even a small request can cause
+     * pattern matching and an assignment.
      */
     public <T> Future<T> callAs(
             KafkaClient client, String groupId, String memberId, Function<CoordinatedGroup, Future<T>> call) {
@@ -142,7 +146,10 @@ public final class GroupCoordinators {
         return loops.get(Math.floorMod(key.hashCode(), loops.size()));
     }
 
-    /** The way back is a task even within one loop, since an answer lets the client's next request begin. */
+    /**
+     * Runs the task on the group's loop, and completes on the client's loop. The completion is a separate task even
+     * within one loop, since a response lets the client's next request begin.
+     */
     private static <T> Future<T> visit(LoopServices from, LoopCoordinator to, Supplier<Future<T>> task) {
         Promise<T> response = Promise.promise();
         to.services.execute(() -> Future.succeededFuture()

@@ -13,11 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Loads the consumer groups of one event loop on demand, and gives them their time. <em>Confined to:</em> the loop. */
+/** Loads the consumer groups of one event loop on demand, and advances their clocks. <em>Confined to:</em> the loop. */
 final class LoopCoordinator {
     private static final int TICK_MS = 100;
 
-    /** A node that was frozen must expel no member whose heartbeats wait in its sockets. */
+    /**
+     * The most time that one tick counts. A node that was stalled must not expel members whose heartbeats wait in its
+     * sockets.
+     */
     private static final int LONGEST_TICK_MS = 1_000;
 
     final LoopServices services;

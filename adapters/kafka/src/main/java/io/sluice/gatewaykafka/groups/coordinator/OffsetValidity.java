@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 /** Whether a stored offset belongs to the topic that has its name now. */
 public enum OffsetValidity {
     VALID,
-    /** Its topic was deleted, and perhaps made again. */
+    /** The offset's topic was deleted, and perhaps recreated. */
     VOID,
-    /** Another node took the commit a moment ago, and this node may not have heard of the topic yet. */
+    /** Another node accepted the commit a moment ago, and this node's directory may not have the topic yet. */
     UNKNOWN;
 
-    /** A node that lacks a change for ten seconds serves nobody. */
+    /** More than the directory can lag: a node that lacks a change for ten seconds stops serving clients. */
     private static final int DIRECTORY_LAG_MS = 15_000;
 
-    /** @param queue the queue of the offset's name, as this node knows it */
+    /** @param queue the queue that the offset names, from this node's directory */
     public static OffsetValidity of(CommittedOffset offset, @Nullable QueueView queue, KafkaNode node) {
         if (queue != null && queue.lastingId() == offset.topicId()) {
             return VALID;

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The clients that have lately named a generation which their consumer group has lost, as after a restore. aiokafka
- * then commits its former positions without a generation, like a tool (ADR 0209). So does Java's client with member
- * epochs. <em>Confined to:</em> one thread.
+ * The clients that have recently named a generation which their consumer group has lost, as after a restore. aiokafka
+ * then commits its former positions without a generation, as an admin tool would (ADR 0209). So does Java's client with
+ * member epochs. The coordinator refuses those commits. <em>Confined to:</em> one thread.
  *
- * @param <C> names a client
+ * @param <C> identifies a client
  */
 final class OutdatedClients<C> {
     private static final int ENTRY_BYTES = 80;

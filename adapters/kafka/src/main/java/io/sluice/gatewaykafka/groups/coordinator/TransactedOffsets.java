@@ -15,14 +15,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of a consumer group that transactions write. The shard commits these without the coordinator, so its copy
- * then has only their names and sizes right, and reads go to the shard.
+ * Stages and reads the offsets of a consumer group that transactions write. The shard commits such offsets without the
+ * coordinator. So the coordinator's copy has the right names and sizes but not the values, and reads go to the shard.
  *
- * <p><em>Invariants:</em> a read follows all stagings that have passed the check of their member. So a partition's new
- * owner cannot miss what its former owner has staged. <em>Confined to:</em> the group's event loop.
+ * <p><em>Invariants:</em> a read waits for all stagings that have passed the check of their member. So a partition's
+ * new owner cannot miss what its former owner has staged. <em>Confined to:</em> the group's event loop.
  */
 final class TransactedOffsets {
-    /** A read of more asks for all, so that its command stays small. */
+    /** A read of more offsets than this requests all offsets, so that its command stays small. */
     private static final int MAX_NAMED = 1_000;
 
     private final String clientId;
@@ -63,7 +63,11 @@ final class TransactedOffsets {
         return names.size() > MAX_NAMED && (!sessionState.isExact() || !stagings.isEmpty());
     }
 
-    /** @param names of their entries; null for all */
+    /**
+     * Reads offsets after the stagings that are in flight.
+     *
+     * @param names the names of the offsets' entries; null for all
+     */
     Future<ReadOffsets> read(@Nullable Set<String> names) {
         return Future.join(List.copyOf(stagings)).transform(ended -> {
             if ((sessionState.isExact() || names != null && names.isEmpty()) && !sessionState.hasEnded()) {

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the classic members of a group with member epochs (ADR 0244). None of them leads. Each is told to join again
- * when it has something to release or to gain. Its JoinGroup reports what it still uses, and its SyncGroup fetches what
- * it may use.
+ * Serves the classic members of a group with member epochs (ADR 0244). None of them is the leader. Each is asked to
+ * rejoin when it has partitions to release or to gain. Its JoinGroup reports the partitions that it still uses, and its
+ * SyncGroup fetches those that it may use.
  */
 record ClassicMembers(EpochMembership group) {
     /** @param newId for a member that has none */
@@ -88,7 +88,10 @@ record ClassicMembers(EpochMembership group) {
                 : new MemberStanding(known.id(), known.epoch, known.heard);
     }
 
-    /** Answers a JoinGroup that was open in the classic group which has handed this member over, or replaced it. */
+    /**
+     * Responds to a JoinGroup that was open in the classic group when that group handed this member over, or replaced
+     * it.
+     */
     Future<JoinOutcome> resumeJoin(MemberIdentity who, MemberProfile profile) {
         EpochMember member = group.roster.byId.get(who.memberId());
         return member == null
@@ -105,7 +108,7 @@ record ClassicMembers(EpochMembership group) {
         }
         Set<AssignedPartition> owned = ProtocolChange.byId(subscription.owned(), group.host::topic);
         if ((enters || hadStaleClaims) && !owned.isEmpty()) {
-            // franz-go keeps its partitions when it is expelled. An empty assignment makes it give them up.
+            // franz-go keeps its partitions when it is expelled. An empty assignment makes it release them.
             member.noteStaleClaims();
         } else {
             if (hadStaleClaims) {
@@ -179,7 +182,10 @@ record ClassicMembers(EpochMembership group) {
         return group.afterStoring(member.id(), mustJoin ? KafkaError.REBALANCE_IN_PROGRESS : KafkaError.NONE);
     }
 
-    /** No client sends a heartbeat while it owes a SyncGroup, unless its JoinGroup has arrived twice. */
+    /**
+     * Returns whether the member must rejoin. No client sends a heartbeat while its SyncGroup is due, unless its
+     * JoinGroup has arrived twice.
+     */
     private boolean mustJoin(EpochMember member) {
         EpochRoster roster = group.roster;
         return member.owesSync

@@ -6,30 +6,43 @@ import io.vertx.core.Future;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an {@link EpochMembership} needs of its coordinator. A write that fails may be done in part. */
+/**
+ * The services that a coordinator provides to an {@link EpochMembership}. A write that fails may have been applied in
+ * part.
+ */
 public interface EpochHost {
     /** Removes all other member entries, and then writes the head and these. */
     Future<Void> replace(ConsumerGroupEntries.Head head, Map<String, String> entries);
 
-    /** The same, but the head goes first. So what is left of a classic group cannot pass for one without owners. */
+    /**
+     * As {@link #replace}, but writes the head first. So the remains of a classic group cannot be mistaken for a group
+     * whose partitions have no owners.
+     */
     Future<Void> replaceClassic(ConsumerGroupEntries.Head head, Map<String, String> entries);
 
-    /** An empty value removes an entry. Also without entries, it fails if another coordinator has the group. */
+    /**
+     * Writes entries; an empty value removes one. Even without entries, it fails if another coordinator has claimed the
+     * group.
+     */
     Future<Void> write(Map<String, String> entries);
 
-    /** Gives up the group, whose stored state is in doubt. */
+    /** Stops coordinating the group, because its stored state is uncertain. */
     void resign();
 
-    /** Returns false if the heap account has no room. */
+    /** Charges heap, or returns false if the heap account refuses it. */
     boolean reserve(long bytes);
 
-    /** Leaves an event. @param what continues a sentence whose subject is the group */
+    /**
+     * Records an event.
+     *
+     * @param what continues a sentence whose subject is the group
+     */
     void report(String what);
 
-    /** Whatever the members may do with it. Null if there is no such topic. */
+    /** Returns the topic regardless of the members' permissions, or null if it does not exist. */
     TopicCatalog.@Nullable Listed topic(String name);
 
-    /** Whether all nodes know the feature, so that each can take the group over. */
+    /** Returns whether all nodes support the feature, so that each can take the group over. */
     boolean allows(FormatFeature feature);
 
     int sessionTimeoutMs();

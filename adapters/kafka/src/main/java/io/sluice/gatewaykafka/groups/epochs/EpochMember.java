@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One member. Its sets are replaced and never changed, so answers can share them. */
+/**
+ * One member of a consumer group with member epochs. Its sets are replaced and never modified, so responses can share
+ * them.
+ */
 final class EpochMember {
     private static final int HEAP_BYTES = 950;
 
@@ -17,52 +20,59 @@ final class EpochMember {
     MemberDetails details;
     TopicInterest interest;
 
-    /** Null unless it speaks the classic protocol. */
+    /** Null unless the member uses the classic protocol. */
     @Nullable
     ClassicTerms classic;
 
-    /** Rises whenever the member gains or has released partitions. A classic member knows it as its generation. */
+    /** Rises whenever the member gains or has released partitions. A classic member receives it as its generation. */
     int epoch;
 
-    /** The client still has this one if an answer was lost. */
+    /** The epoch that the client still has if a response was lost. */
     int previousEpoch;
 
     /** The member has released nothing since this epoch, so commits from then on are not outdated. */
     int commitEpoch;
 
-    /** A static member that has stopped. */
+    /** Whether this is a static member that has stopped. */
     boolean paused;
 
-    /** What it should have. This is not stored. */
+    /** The partitions that the member should have. This is not stored. */
     Set<AssignedPartition> target = Set.of();
 
-    /** What it may use. */
+    /** The partitions that the member may use. */
     Set<AssignedPartition> assigned = Set.of();
 
-    /** What it was told to release, and may still use. */
+    /** The partitions that the member was asked to release, and may still use. */
     Set<AssignedPartition> revoking = Set.of();
 
-    /** Its latest report since the revocation began has none of {@link #revoking}. This is not stored. */
+    /**
+     * Whether the member's latest report since the revocation began has none of {@link #revoking}. This is not stored.
+     */
     boolean reportedRelease;
 
-    /** This coordinator has had a heartbeat of it. Otherwise it may have stopped long ago. */
+    /**
+     * Whether this coordinator has received a heartbeat of the member. If not, the member may have stopped long ago.
+     */
     boolean heard;
 
-    /** Its latest request was refused for lack of heap, so it cannot release or join. This is not stored. */
+    /**
+     * Whether the member's latest request was refused for lack of heap, so that it cannot release or join. This is not
+     * stored.
+     */
     boolean waitsForHeap;
 
-    /** What the answer to its latest request waits for. */
+    /** The write for which the response to the member's latest request waits. */
     Future<Void> awaited = Future.succeededFuture();
 
     final MemberDeadline session = new MemberDeadline();
 
-    /** Counts only while it has something to release. */
+    /** The deadline for releasing partitions. It applies only while {@link #revoking} is not empty. */
     final MemberDeadline revocation = new MemberDeadline();
 
-    /** Runs while a classic member owes a JoinGroup or a SyncGroup. */
+    /** The deadline for a classic member's next JoinGroup or SyncGroup. It runs only while one is due. */
     final MemberDeadline step = new MemberDeadline();
 
-    /** A classic member has joined, and not asked for its assignment yet. This is not stored. */
+    /** Whether a classic member has joined, and has not sent its SyncGroup yet. This is not stored. */
     boolean owesSync;
 
     EpochMember(MemberIdentity identity, MemberDetails details, TopicInterest interest) {
@@ -97,12 +107,15 @@ final class EpochMember {
         }
     }
 
-    /** A classic member has entered with partitions from before its expulsion, and not given them up yet. */
+    /**
+     * Returns whether a classic member has joined with partitions from before its expulsion, and has not released them
+     * yet.
+     */
     boolean hasStaleClaims() {
         return commitEpoch > epoch;
     }
 
-    /** From now on, {@link #hasStaleClaims} holds. The member holds nothing, so none of its commits passes. */
+    /** Makes {@link #hasStaleClaims} true. The member owns no partition, so all its commits are refused. */
     void noteStaleClaims() {
         commitEpoch = epoch + 1;
     }
@@ -122,7 +135,7 @@ final class EpochMember {
         return session.hasExpired() || step.hasExpired() || !revoking.isEmpty() && revocation.hasExpired();
     }
 
-    /** Without its partitions and its subscription. */
+    /** Returns the heap of the member without its partitions and its subscription. */
     long heapBytes() {
         String instanceId = identity.instanceId();
         return HEAP_BYTES

@@ -24,21 +24,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits and expels the members of one consumer group, and moves each towards its target with its own heartbeats. A
- * member first releases what it should not have, and then gets what others have released (ADR 0227).
- * {@link ClassicMembers} serves those of its members that speak the classic protocol.
+ * Admits and expels the members of one consumer group with member epochs. Each member's heartbeats move it towards its
+ * <em>target</em>, the partitions that it should have. A member first releases the partitions outside its target, and
+ * then gets those that others have released (ADR 0227). {@link ClassicMembers} serves the members that use the classic
+ * protocol.
  *
- * <p><em>Invariants:</em> a partition is granted only while no other member holds it. No answer tells of a change
- * before that is stored. Time passes only in {@link #pass}. <em>Confined to:</em> one thread.
+ * <p><em>Invariants:</em> a partition is granted only while no other member owns it. No response shows a change before
+ * that change is stored. Time passes only in {@link #pass}. <em>Confined to:</em> one thread.
  */
 public final class EpochMembership implements GroupMembers {
     private static final int MAX_BYTES = 8 << 20;
     static final int PARTITION_BYTES = 220;
 
-    /** The interval of a member that waits for partitions. */
+    /** The heartbeat interval of a member that waits for partitions. */
     private static final int HURRIED_MS = 500;
 
-    /** After an assignment, the next one waits a millisecond for so many of its steps. */
+    /** Limits the share of time for assignments: after one, the next waits a millisecond for each this many steps. */
     private static final int STEPS_PER_MS = 100;
 
     private static final int LONGEST_PAUSE_MS = 10_000;
@@ -51,7 +52,7 @@ public final class EpochMembership implements GroupMembers {
 
     private final RosterWriter writer;
 
-    /** When the sessions end that a former coordinator may have prolonged. */
+    /** The time by which all sessions end that a former coordinator may have extended. */
     private final long inheritedEndMs;
 
     private long nowMs;
@@ -73,7 +74,11 @@ public final class EpochMembership implements GroupMembers {
         assignIfDue();
     }
 
-    /** Without members. @param epoch the last generation or epoch of the group */
+    /**
+     * Creates a group without members.
+     *
+     * @param epoch the last generation or epoch of the group
+     */
     public static EpochMembership after(EpochHost host, int epoch) {
         EpochRoster roster = new EpochRoster();
         roster.epoch = epoch;
@@ -102,7 +107,7 @@ public final class EpochMembership implements GroupMembers {
         return afterStoring(beat.who().memberId(), outcome);
     }
 
-    /** The member's time stands still until it has the answer. */
+    /** Completes with the response once the roster is stored. The member's timeouts pause until then. */
     <T> Future<T> afterStoring(String memberId, T response) {
         Future<Void> stored = writer.stored();
         EpochMember member = roster.byId.get(memberId);
@@ -112,7 +117,7 @@ public final class EpochMembership implements GroupMembers {
         return stored.map(response);
     }
 
-    /** Null if the heartbeat may take effect. */
+    /** Returns the refusal of the heartbeat, or null if it may take effect. */
     private @Nullable BeatOutcome check(MemberBeat beat, @Nullable EpochMember known) {
         boolean same = known != null && known.id().equals(beat.who().memberId());
         boolean classic = known != null && known.classic != null;
@@ -120,7 +125,7 @@ public final class EpochMembership implements GroupMembers {
             if ((!same || classic) && roster.byId.containsKey(beat.who().memberId())) {
                 return BeatOutcome.refused(KafkaError.INVALID_REQUEST, "another instance has this member id");
             }
-            // A static member of the classic protocol stops without a word.
+            // A static member of the classic protocol stops without notifying the coordinator.
             return known == null || same || known.paused || classic
                     ? null
                     : BeatOutcome.refused(
@@ -161,7 +166,7 @@ public final class EpochMembership implements GroupMembers {
                 interestOf(beat.topics(), beat.pattern(), former == null ? null : former.interest, catalog.access());
         String problem = problemOfPattern(interest);
         if (problem != null) {
-            // librdkafka only tries again, and tells its application nothing.
+            // librdkafka only retries, and does not report the error to its application.
             host.report("refuses a member: " + RefusalEventLimiter.printable(problem));
             return BeatOutcome.refused(KafkaError.INVALID_REGULAR_EXPRESSION, problem);
         }
@@ -175,7 +180,7 @@ public final class EpochMembership implements GroupMembers {
         }
         boolean enters = known == null || known.paused || known.classic != null;
         EpochMember member = accept(asked, known, enters, catalog);
-        // Any other heartbeat is late, or its client has missed an answer. It moves no partition.
+        // Any other heartbeat is late, or its client has missed a response. It moves no partition.
         if (enters || beat.epoch() == member.epoch) {
             reconcile(member, beat);
         }
@@ -196,7 +201,9 @@ public final class EpochMembership implements GroupMembers {
         return storable ? null : "not all nodes know the syntax of this pattern yet: " + FormatVersion.REMEDY;
     }
 
-    /** Topics or a pattern that are null stay as they were. */
+    /**
+     * Returns the subscription that a request describes. Topics or a pattern that are null stay as in {@code former}.
+     */
     TopicInterest interestOf(
             @Nullable List<String> topics, @Nullable String pattern, @Nullable TopicInterest former, String access) {
         if (former != null && topics == null && pattern == null && former.access.equals(access)) {
@@ -209,7 +216,10 @@ public final class EpochMembership implements GroupMembers {
         return roster.interests.getOrDefault(asked.key, asked);
     }
 
-    /** Must precede {@link #accept}. A new subscription begins with the topics of the former one. */
+    /**
+     * Checks the group's limits and reserves heap for the member, which must precede {@link #accept}. A new
+     * subscription begins with the topics of the former one.
+     */
     KafkaError checkRoom(EpochMember asked, @Nullable EpochMember known) {
         if (known != null && asked.interest.memberCount == 0) {
             asked.interest.topics = known.interest.topics;
@@ -240,7 +250,11 @@ public final class EpochMembership implements GroupMembers {
         return bytes <= 0 || host.reserve(bytes) ? KafkaError.NONE : KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    /** Takes what a member says of itself, and brings the targets up to date. @param enters whether it is new */
+    /**
+     * Stores the member's details and subscription, and updates the targets.
+     *
+     * @param enters whether the member is new
+     */
     EpochMember accept(EpochMember asked, @Nullable EpochMember known, boolean enters, TopicCatalog catalog) {
         targetsOutdated |= known == null
                 || !known.interest.equals(asked.interest)
@@ -276,7 +290,10 @@ public final class EpochMembership implements GroupMembers {
         return member;
     }
 
-    /** Without room for further topics, the members go on with those that they have. */
+    /**
+     * Continues the search for the subscription's topics. If further topics do not fit, the members keep those that
+     * they have.
+     */
     private void resolve(TopicInterest interest, TopicCatalog catalog) {
         Map<Long, Integer> found = interest.search(catalog);
         if (found == null || interest.resolved && found.equals(interest.topics)) {
@@ -316,7 +333,7 @@ public final class EpochMembership implements GroupMembers {
         member.noteReport(beat.owned());
         if (beat.epoch() == MemberBeat.JOINS && roster.revoke(member)
                 || !member.revoking.isEmpty() && member.reportedRelease) {
-            // A client that has just entered uses nothing of what its instance had.
+            // A client that has just joined uses none of the partitions that its instance had.
             roster.release(member);
         }
         // After a release, further ones wait until the client has the new epoch: only then do its reports count.
@@ -332,7 +349,10 @@ public final class EpochMembership implements GroupMembers {
         }
     }
 
-    /** Commits race with heartbeats. So an older epoch passes if the member has lost none of the partitions since. */
+    /**
+     * Checks the epoch of a commit. Commits race with heartbeats, so an older epoch is accepted if the member has lost
+     * none of the partitions since.
+     */
     @Override
     public KafkaError admitCommit(MemberIdentity who, int epoch, List<CommittedOffset> offsets) {
         EpochMember member = roster.byId.get(who.memberId());

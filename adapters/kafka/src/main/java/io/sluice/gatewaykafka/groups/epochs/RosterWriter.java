@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the changes of a roster, one write at a time.
  *
- * <p><em>Invariants:</em> the store has each partition that a client was told to use, or else its head counts members
- * that it lacks. A roster that does not fit is stored in the second way.
+ * <p><em>Invariants:</em> either the store has each partition that a client was allowed to use, or its head counts
+ * members that have no entry. A roster that does not fit is stored in the second way.
  */
 final class RosterWriter {
-    /** A coordinator answers only so long after a write, since another one may have taken the group unnoticed. */
+    /**
+     * A coordinator responds only for this time after a write, since another coordinator may have claimed the group
+     * meanwhile.
+     */
     static final int LEASE_MS = 5_000;
 
-    /** What the offsets and a long id leave of {@link ConsumerGroupEntries#MAX_BYTES}. */
+    /** The part of {@link ConsumerGroupEntries#MAX_BYTES} that remains beside the offsets and a long group id. */
     private static final int MAX_BYTES = 960 << 10;
 
     private static final int RETRY_MS = 30_000;
@@ -41,7 +44,7 @@ final class RosterWriter {
 
     /** What the store has. */
     private enum Content {
-        /** What another coordinator or protocol has left, which the first change replaces. */
+        /** The entries of another coordinator or protocol, which the first change replaces. */
         INHERITED,
         /** The members of a classic group, which the roster has taken over. */
         CLASSIC,
@@ -121,7 +124,7 @@ final class RosterWriter {
         Future<Void> written = switch (before) {
             case INHERITED -> host.replace(head, entries);
             case CLASSIC -> host.replaceClassic(head, entries);
-            // With an older head, a part of the members could pass for all.
+            // With an older head, a subset of the members could be mistaken for all of them.
             case ONLY_HEAD, TORN -> host.replace(head, Map.of()).compose(done -> host.write(entries));
             case MEMBERS -> {
                 entries.putAll(StoredConsumerGroup.newHead(head));
@@ -131,7 +134,7 @@ final class RosterWriter {
         return written.recover(cause -> voidEntries(head).compose(done -> writeOnlyHead(head)));
     }
 
-    /** Null if they do not fit. */
+    /** Returns the encoded entries, or null if they do not fit. */
     private @Nullable Map<String, String> encode(Map<String, Supplier<String>> changed) {
         changed.keySet().forEach(name -> totalBytes -= Objects.requireNonNullElse(entryBytes.remove(name), 0));
         Map<String, String> entries = new LinkedHashMap<>();
@@ -150,8 +153,9 @@ final class RosterWriter {
     }
 
     /**
-     * After a failed write, the stored head may count fewer members than there are entries. While those are removed, no
-     * rest of them may pass for all. So the head first gets a count that they cannot have.
+     * Invalidates the stored member entries, by writing a head with a member count that they cannot have. After a
+     * failed write, the stored head may count fewer members than there are entries. While those entries are removed,
+     * the remaining ones must not be mistaken for a complete roster.
      */
     private Future<Void> voidEntries(ConsumerGroupEntries.Head head) {
         ConsumerGroupEntries.Head unmatched = new ConsumerGroupEntries.Head(

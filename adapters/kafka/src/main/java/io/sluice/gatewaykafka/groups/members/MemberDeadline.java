@@ -1,11 +1,11 @@
 package io.sluice.gatewaykafka.groups.members;
 
 /**
- * The time that a member has left for something. It does not count time in which Sluice holds the member back, up to
- * {@link #MAX_HELD_MS} from each start. <em>Confined to:</em> one thread.
+ * A timeout of one member of a consumer group. It does not count the time in which the member is held, up to
+ * {@link #MAX_HELD_MS} after each start. <em>Confined to:</em> one thread.
  */
 public final class MemberDeadline {
-    /** A member keeps its partitions from others meanwhile. */
+    /** The pause is limited, since no other member can use the member's partitions meanwhile. */
     public static final int MAX_HELD_MS = 300_000;
 
     private boolean running;

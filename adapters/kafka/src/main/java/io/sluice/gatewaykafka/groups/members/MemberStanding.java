@@ -4,9 +4,9 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group knows of the member that a classic request names by its id or its instance. Immutable.
+ * A group's record of the member that a classic request names by its id or its instance. Immutable.
  *
- * @param heard false if it is known only from the store, so that its instance may have been given a newer id
+ * @param heard false if the member was only loaded from the store, so that its instance may have been given a newer id
  */
 public record MemberStanding(String id, int generation, boolean heard) {
     /** @param known null if the group has no such member */
@@ -14,7 +14,7 @@ public record MemberStanding(String id, int generation, boolean heard) {
         if (known != null && known.id.equals(who.memberId())) {
             return KafkaError.NONE;
         }
-        // A client that is fenced stops for good.
+        // A client that is fenced stops permanently.
         return known != null && known.heard ? KafkaError.FENCED_INSTANCE_ID : KafkaError.UNKNOWN_MEMBER_ID;
     }
 
