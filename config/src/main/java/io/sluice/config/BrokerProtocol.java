@@ -15,11 +15,11 @@ import java.util.stream.Stream;
  * <p>Invariants: the order is that of the {@code ready} line, so a new constant goes last. Immutable.
  */
 public enum BrokerProtocol {
-    AMQP("AMQP", 5672, 5671, SluiceConfig::amqp),
-    MQTT("MQTT", 1883, 8883, SluiceConfig::mqtt),
-    KAFKA("Kafka", 9092, 9093, SluiceConfig::kafka),
-    ROCKETMQ("RocketMQ", 9876, 9877, SluiceConfig::rocketmq),
-    PULSAR("Pulsar", 6650, 6651, SluiceConfig::pulsar);
+    AMQP("AMQP", /* usualPort= */ 5672, /* usualTlsPort= */ 5671, SluiceConfig::amqp),
+    MQTT("MQTT", /* usualPort= */ 1883, /* usualTlsPort= */ 8883, SluiceConfig::mqtt),
+    KAFKA("Kafka", /* usualPort= */ 9092, /* usualTlsPort= */ 9093, SluiceConfig::kafka),
+    ROCKETMQ("RocketMQ", /* usualPort= */ 9876, /* usualTlsPort= */ 9877, SluiceConfig::rocketmq),
+    PULSAR("Pulsar", /* usualPort= */ 6650, /* usualTlsPort= */ 6651, SluiceConfig::pulsar);
 
     private final String title;
     private final int usualPort;

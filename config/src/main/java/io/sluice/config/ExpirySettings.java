@@ -39,5 +39,6 @@ public record ExpirySettings(
 
     private static final long WEEK_MS = 7 * 86_400_000L;
 
-    public static final ExpirySettings DEFAULT = new ExpirySettings(WEEK_MS, WEEK_MS, 0, 0, 0);
+    public static final ExpirySettings DEFAULT =
+            new ExpirySettings(WEEK_MS, WEEK_MS, /* sessionMs= */ 0, /* subscriptionMs= */ 0, /* retryTopicMs= */ 0);
 }

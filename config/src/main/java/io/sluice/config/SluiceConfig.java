@@ -489,12 +489,12 @@ public record SluiceConfig(
                     bodyReaderThreads,
                     maxProducersPerGroup,
                     producerExpiryMs,
-                    16 << 20,
-                    10_000,
+                    /* maxProducerBytesPerTenant= */ 16 << 20,
+                    /* maxSubscriptionsPerTenant= */ 10_000,
                     "false",
                     gatewayLostMs,
-                    12,
-                    64 << 20,
+                    /* memoryPercent= */ 12,
+                    /* moveBytesPerSecond= */ 64 << 20,
                     ExpirySettings.DEFAULT);
         }
 
@@ -569,7 +569,8 @@ public record SluiceConfig(
                     max = "100000",
                     doc = "number of a tenant's newest trace events that are kept; 0 records none")
             int eventsPerTenant) {
-        public static final TracingSettings OFF = new TracingSettings("", "", 1, 1, 0);
+        public static final TracingSettings OFF = new TracingSettings(
+                "", "", /* spansPerSecond= */ 1, /* eventsPerSecond= */ 1, /* eventsPerTenant= */ 0);
     }
 
     /** The log on stderr. */

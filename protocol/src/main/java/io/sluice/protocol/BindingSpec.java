@@ -36,7 +36,7 @@ public record BindingSpec(
 
     /** One to a queue, without arguments. */
     public static BindingSpec of(String source, String queue, String key) {
-        return new BindingSpec(source, queue, false, key, Map.of());
+        return new BindingSpec(source, queue, /* toExchange= */ false, key, Map.of());
     }
 
     public BindingSpec withDestination(String name) {

@@ -59,13 +59,15 @@ public record DeadLetterRoute(String queue, String exchange, String key) {
         List<String> keys =
                 Stream.concat(Stream.of(oldKey), came.moreKeys().stream()).toList();
         long ttlMs = MessageFormat.ttlMs(message, at);
-        MessageHistory.Death death = new MessageHistory.Death(queue, reason, 1, timeMs, came.exchange(), keys, ttlMs);
+        MessageHistory.Death death =
+                new MessageHistory.Death(queue, reason, /* count= */ 1, timeMs, came.exchange(), keys, ttlMs);
         Routing next = new Routing(
                 ExchangeSpec.isDefault(exchange) ? "" : exchange, key.isEmpty() ? came.moreKeys() : List.of(), false);
         byte[] history =
                 (before == null ? new MessageHistory(next, List.of(death), 0) : before.after(death, next)).toBytes();
         if (history.length > MAX_HISTORY_BYTES) {
-            death = new MessageHistory.Death(queue, reason, 1, timeMs, came.exchange(), List.of(oldKey), ttlMs);
+            death = new MessageHistory.Death(
+                    queue, reason, /* count= */ 1, timeMs, came.exchange(), List.of(oldKey), ttlMs);
             history = new MessageHistory(next, List.of(death), 0).toBytes();
         }
         String newKey = key.equals(QueueOption.EMPTY_KEY) ? "" : key;

@@ -61,7 +61,7 @@ public record ExchangeSpec(
 
     /** A durable one without further properties. */
     public static ExchangeSpec of(String name, ExchangeType type) {
-        return new ExchangeSpec(name, type, true, false, false, "");
+        return new ExchangeSpec(name, type, /* durable= */ true, /* autoDelete= */ false, /* internal= */ false, "");
     }
 
     public static boolean isDefault(String name) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param note what the protocol keeps with it, to compare later declarations; at most {@link #MAX_NOTE_CHARS}
  */
 public record LocalQueueSpec(boolean exclusive, boolean autoDelete, long idleMs, QueueOptions options, String note) {
-    public static final LocalQueueSpec NONE = new LocalQueueSpec(false, false, 0, QueueOptions.DEFAULT, "");
+    public static final LocalQueueSpec NONE = new LocalQueueSpec(
+            /* exclusive= */ false, /* autoDelete= */ false, /* idleMs= */ 0, QueueOptions.DEFAULT, "");
     public static final int MAX_NOTE_CHARS = 2048;
 
     private static final int MAX_OPTION_BYTES = 2048;

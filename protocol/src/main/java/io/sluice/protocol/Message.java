@@ -44,7 +44,7 @@ public record Message(
 
     /** A message of these bytes and nothing else. */
     public static Message of(byte[] body) {
-        return new Message(body, "", Map.of(), 0, QUEUE_DELAY, NO_PRIORITY, NOT_COMPRESSED);
+        return new Message(body, "", Map.of(), /* ttlMs= */ 0, QUEUE_DELAY, NO_PRIORITY, NOT_COMPRESSED);
     }
 
     /** A message of this text in UTF-8. */

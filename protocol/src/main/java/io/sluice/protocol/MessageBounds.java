@@ -5,7 +5,11 @@ public enum MessageBounds {
     /** What Sluice's own clients publish, and what the clients of every release read. */
     NARROW(MessageValidator.MAX_HEADERS, MessageValidator.MAX_HEADERS_BYTES, Interchange.MAX_VALUE_BYTES, 9),
     /** For messages with an {@link OriginSection}. It holds all that fits into a content header of AMQP 0-9-1. */
-    WIDE(32_768, 1 << 20, MessageValidator.MAX_HEADERS_BYTES, 255),
+    WIDE(
+            /* headerCount= */ 32_768,
+            /* headersBytes= */ 1 << 20,
+            MessageValidator.MAX_HEADERS_BYTES,
+            /* maxPriority= */ 255),
     /** The same, but long values stay in the origin section only. */
     WIDE_WITH_SHORT_VALUES(WIDE.headerCount, WIDE.headersBytes, NARROW.sharedValueBytes, WIDE.maxPriority);
 

@@ -64,7 +64,7 @@ public final class MessageValidator {
      * @param position and {@code bytes} must lie within the buffer's limit
      */
     public Checked check(ByteBuffer buffer, int position, int bytes, int count) {
-        return check(buffer, position, bytes, count, false);
+        return check(buffer, position, bytes, count, /* deferrable= */ false);
     }
 
     /** @param deferrable whether the messages may have a {@link Deferral} */

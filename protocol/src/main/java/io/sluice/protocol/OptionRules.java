@@ -53,8 +53,7 @@ public final class OptionRules {
             "state queue {queue} keeps each value until a newer one replaces it, so {option} cannot be '{value}':"
                     + " set it to '{default}'";
     private static final String IN_TOPIC =
-            "topic {queue} cannot have {option}: its subscriptions share one order of messages;"
-                    + " use a work queue";
+            "topic {queue} cannot have {option}: its subscriptions share one order of messages;" + " use a work queue";
     private static final String OVERTAKES =
             "{option} of queue {queue} lets later messages go first, which orderByKey forbids: set one of them";
 
@@ -69,7 +68,8 @@ public final class OptionRules {
                     COMPACT),
             refuses(
                     allBut(STREAM),
-                    "queue {queue} is not a stream, so it has no keepUnacked: set form to 'stream', or overflow to 'reject'",
+                    "queue {queue} is not a stream, so it has no keepUnacked:"
+                            + " set form to 'stream', or overflow to 'reject'",
                     KEEP_UNACKED),
             refuses(List.of(STREAM), IN_STREAM, TTL_MS, DELAY_MS, PRIORITY, FAIR_BY),
             refusesOverflow(
@@ -79,7 +79,10 @@ public final class OptionRules {
                     "dead-letter"),
             refuses(List.of(STATE), IN_STATE, TTL_MS, DELAY_MS, PRIORITY, FAIR_BY),
             refuses(List.of(STATE), IN_STATE, DEDUPE_HEADER, DEAD_LETTER_QUEUE, OVERFLOW, ORDER_BY),
-            refuses(allBut(TOPIC), "queue {queue} has keySyntax '{value}', so it must be a topic: set form to 'topic'", KEY_SYNTAX),
+            refuses(
+                    allBut(TOPIC),
+                    "queue {queue} has keySyntax '{value}', so it must be a topic: set form to 'topic'",
+                    KEY_SYNTAX),
             refuses(
                     List.of(WORK),
                     "queue {queue} is a work queue: only a topic has subscriptions with names",

@@ -127,12 +127,12 @@ final class SelectorImplication {
         }
         SelectorTerm subject = term.operand(right == null ? 1 : 0);
         if (term.op() == Op.EQUAL) {
-            return new Range(subject, limit, false, limit, false);
+            return new Range(subject, limit, /* minOpen= */ false, limit, /* maxOpen= */ false);
         }
         boolean isUpperLimit = (right != null) != negated;
         return isUpperLimit
-                ? new Range(subject, Double.NEGATIVE_INFINITY, true, limit, !negated)
-                : new Range(subject, limit, !negated, Double.POSITIVE_INFINITY, true);
+                ? new Range(subject, Double.NEGATIVE_INFINITY, /* minOpen= */ true, limit, !negated)
+                : new Range(subject, limit, !negated, Double.POSITIVE_INFINITY, /* maxOpen= */ true);
     }
 
     private static @Nullable Double exactNumber(SelectorTerm term) {

@@ -16,7 +16,7 @@ public record Stamp(long producerId, int epoch, int sequence, boolean leads, boo
 
     /** One outside of a transaction. */
     public Stamp(long producerId, int epoch, int sequence, boolean leads) {
-        this(producerId, epoch, sequence, leads, false);
+        this(producerId, epoch, sequence, leads, /* transactional= */ false);
     }
 
     /** The sequence that follows a batch. */

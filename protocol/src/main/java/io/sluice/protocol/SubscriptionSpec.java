@@ -39,7 +39,15 @@ public record SubscriptionSpec(
 
     /** One without {@link #options}. */
     public SubscriptionSpec(String name, String filter, boolean durable) {
-        this(name, filter, durable, "", StartPosition.DEFAULT, 0, false, false);
+        this(
+                name,
+                filter,
+                durable,
+                "",
+                StartPosition.DEFAULT,
+                /* expireAfterMs= */ 0,
+                /* exclusive= */ false,
+                /* seek= */ false);
     }
 
     /** One that no presence owns. */
@@ -52,7 +60,7 @@ public record SubscriptionSpec(
             long expireAfterMs,
             boolean exclusive,
             boolean seek) {
-        this(name, filter, durable, where, start, expireAfterMs, exclusive, seek, 0);
+        this(name, filter, durable, where, start, expireAfterMs, exclusive, seek, /* presence= */ 0);
     }
 
     /** One that names no mode. */

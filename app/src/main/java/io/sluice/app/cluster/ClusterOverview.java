@@ -56,7 +56,7 @@ public final class ClusterOverview implements ClusterView {
 
     private static Node node(String id, @Nullable NodeReport report, boolean alive) {
         return report == null
-                ? new Node(id, "", "", "", false, -1, false)
+                ? new Node(id, "", "", "", /* alive= */ false, /* freeDiskBytes= */ -1, /* diskShort= */ false)
                 : new Node(
                         id,
                         report.tcp(),
@@ -171,7 +171,12 @@ public final class ClusterOverview implements ClusterView {
         NodeReport target = last.of(preferred);
         NodeReport.Replica follower = target == null ? null : target.replica(name);
         if (leader == null || target == null || follower == null) {
-            return new BalanceRule.Shard(name, leader == null ? "" : leader.node(), preferred, false, 0);
+            return new BalanceRule.Shard(
+                    name,
+                    leader == null ? "" : leader.node(),
+                    preferred,
+                    /* preferredServes= */ false,
+                    /* preferredLagEntries= */ 0);
         }
         boolean serves = last.isAlive(preferred)
                 && !target.tcp().isEmpty()

@@ -76,7 +76,8 @@ public record RecoverCommand(RebuildOptions options) {
     private OfflineLog newest(String name, Path scratch) throws IOException {
         Comparator<OfflineLog> order =
                 Comparator.comparingLong(OfflineLog::lastTerm).thenComparingLong(OfflineLog::lastIndex);
-        OfflineLog best = LogNodes.openImage(Files.createTempDirectory(scratch, name), 0, 0, 0);
+        OfflineLog best = LogNodes.openImage(
+                Files.createTempDirectory(scratch, name), /* snapshotIndex= */ 0, /* lastIndex= */ 0, /* term= */ 0);
         for (Path survivor : options.from()) {
             if (Files.isDirectory(survivor.resolve(name).resolve("segments"))) {
                 OfflineLog log = LogNodes.copyReplica(survivor.resolve(name), Files.createTempDirectory(scratch, name));

@@ -34,7 +34,7 @@ public final class RetryOption {
     /** For a request that a cluster before format 7 would apply twice if its repetition came at once. */
     public JsonNode postOnce(AdminApi api, String path, JsonNode body) {
         String token = token();
-        return api.generate("POST", path, body, token, REMEDY + token, 1);
+        return api.generate("POST", path, body, token, REMEDY + token, /* maxAttempts= */ 1);
     }
 
     private String token() {

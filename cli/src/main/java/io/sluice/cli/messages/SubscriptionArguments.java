@@ -51,7 +51,14 @@ final class SubscriptionArguments {
         long expireAfterMs = Durations.toMs("--expire-after", expireAfter);
         try {
             return new SubscriptionSpec(
-                            name, filter, false, where, StartPosition.parse(start), expireAfterMs, false, false)
+                            name,
+                            filter,
+                            /* durable= */ false,
+                            where,
+                            StartPosition.parse(start),
+                            expireAfterMs,
+                            /* exclusive= */ false,
+                            /* seek= */ false)
                     .withMode(SubscriptionMode.parse(mode));
         } catch (IllegalArgumentException e) {
             throw CliException.usage("--" + e.getMessage());

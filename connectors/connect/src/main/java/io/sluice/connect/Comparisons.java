@@ -51,7 +51,8 @@ record Comparisons(List<TableConnector> connectors, List<Mirror> mirrors, Consum
                         each instanceof ChangeSource && each.spec().queue().equals(spec.queue()))
                 .toList();
         if (captures.size() != 1) {
-            lines.accept("not compared, since " + spec.queue() + " has " + captures.size() + " cdc connectors in these files, and needs exactly one");
+            lines.accept("not compared, since " + spec.queue() + " has " + captures.size()
+                    + " cdc connectors in these files, and needs exactly one");
             return List.of();
         }
         ChangeSource capture = (ChangeSource) captures.get(0);

@@ -66,7 +66,11 @@ record StatusPages(List<ConnectorStatus> statuses) {
         series(text, "messages_total", "Messages that were published or written.", ConnectorStatus::messageCount);
         series(text, "dead_letters_total", "Messages that did not fit their table.", ConnectorStatus::deadLetterCount);
         series(text, "failures_total", "Attempts that ended with an error.", ConnectorStatus::failureCount);
-        series(text, "set_aside_messages", "Dead letters of a sink, including those from before a restart.", ConnectorStatus::setAsideCount);
+        series(
+                text,
+                "set_aside_messages",
+                "Dead letters of a sink, including those from before a restart.",
+                ConnectorStatus::setAsideCount);
         series(text, "lag_seconds", "Age of the oldest input that is not copied yet.", ConnectorStatus::lagSeconds);
         series(text, "warnings", "Reasons why a copy may differ; /health names them.", ConnectorStatus::warningCount);
         text.append("# HELP sluice_connect_state 1 for the current state.\n# TYPE sluice_connect_state gauge\n");

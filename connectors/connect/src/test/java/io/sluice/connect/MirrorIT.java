@@ -379,7 +379,8 @@ final class MirrorIT extends MirrorLossCases {
         source.awaitBodies("orders", "a1", "b1", "c4");
         try (ConnectorSet mirror = target.mirror(source, ORDERS)) {
             target.awaitBodies("orders", "a1", "b1", "c1", "c4");
-            eventually(() -> assertThat(mirror.statuses().get(0).summary()).contains("may still have deleted message keys"));
+            eventually(() ->
+                    assertThat(mirror.statuses().get(0).summary()).contains("may still have deleted message keys"));
         }
         source = new MirrorSite(FIRST.cluster(), "compacted-restored", directory);
         target = new MirrorSite(SECOND.cluster(), "compacted-restored", directory);

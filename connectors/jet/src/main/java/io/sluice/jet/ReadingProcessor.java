@@ -193,7 +193,8 @@ final class ReadingProcessor extends AbstractProcessor {
 
     private void take(Delivery next) {
         if (start != null && next.offset() == 0) {
-            throw new JetException(queue + " is not a stream: change its queue type (the option form), or use SluiceJet.queue for a work queue");
+            throw new JetException(queue + " is not a stream: change its queue type (the option"
+                    + " form), or use SluiceJet.queue for a work queue");
         } else if (start != null && lastOffset > 0 && next.offset() > lastOffset + 1) {
             MemberClient.restartable(() -> checkGapBefore(next.offset()));
         }

@@ -23,7 +23,8 @@ public record SluiceRecord(String key, byte[] body, Map<String, String> headers,
 
     /** A record for the sink, with its body in UTF-8. */
     public static SluiceRecord of(String key, String body) {
-        return new SluiceRecord(key, body.getBytes(StandardCharsets.UTF_8), Map.of(), 0, 0);
+        return new SluiceRecord(
+                key, body.getBytes(StandardCharsets.UTF_8), Map.of(), /* timestampMs= */ 0, /* offset= */ 0);
     }
 
     /** The body as UTF-8. */

@@ -68,7 +68,19 @@ public final class FakeTenants implements Directory, Admission {
     }
 
     public FakeTenants add(long tenantId, String name, Limits.@Nullable Rate deliverMessages) {
-        Limits limits = new Limits(null, null, deliverMessages, null, null, -1, -1, -1, -1, -1, -1, false);
+        Limits limits = new Limits(
+                null,
+                null,
+                deliverMessages,
+                null,
+                null,
+                /* connections= */ -1,
+                /* queues= */ -1,
+                /* groups= */ -1,
+                /* storageBytes= */ -1,
+                /* messageBytes= */ -1,
+                /* unackedMessages= */ -1,
+                /* rejectOverRate= */ false);
         long base = 10 * tenantId;
         Map<String, QueueView> queues =
                 Map.of("created", queue(base + CREATED), "paid", queue(base + PAID), "secret", queue(base + 3));
@@ -96,22 +108,79 @@ public final class FakeTenants implements Directory, Admission {
 
     /** @param reject whether what is over the rate is rejected */
     public FakeTenants limitPublish(long tenantId, Limits.Rate rate, boolean reject) {
-        return limit(tenantId, new Limits(rate, null, null, null, null, -1, -1, -1, -1, -1, -1, reject));
+        return limit(
+                tenantId,
+                new Limits(
+                        rate,
+                        null,
+                        null,
+                        null,
+                        null,
+                        /* connections= */ -1,
+                        /* queues= */ -1,
+                        /* groups= */ -1,
+                        /* storageBytes= */ -1,
+                        /* messageBytes= */ -1,
+                        /* unackedMessages= */ -1,
+                        reject));
     }
 
     /** Sets the rate of {@code publish.bytesPerSecond}, and no other. */
     public FakeTenants limitPublishBytes(long tenantId, Limits.Rate rate) {
-        return limit(tenantId, new Limits(null, rate, null, null, null, -1, -1, -1, -1, -1, -1, false));
+        return limit(
+                tenantId,
+                new Limits(
+                        null,
+                        rate,
+                        null,
+                        null,
+                        null,
+                        /* connections= */ -1,
+                        /* queues= */ -1,
+                        /* groups= */ -1,
+                        /* storageBytes= */ -1,
+                        /* messageBytes= */ -1,
+                        /* unackedMessages= */ -1,
+                        /* rejectOverRate= */ false));
     }
 
     public FakeTenants limitMessageBytes(long tenantId, int bytes) {
         gate(tenantId).messageBytes = bytes;
-        return limit(tenantId, new Limits(null, null, null, null, null, -1, -1, -1, -1, bytes, -1, false));
+        return limit(
+                tenantId,
+                new Limits(
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        /* connections= */ -1,
+                        /* queues= */ -1,
+                        /* groups= */ -1,
+                        /* storageBytes= */ -1,
+                        bytes,
+                        /* unackedMessages= */ -1,
+                        /* rejectOverRate= */ false));
     }
 
     /** Removes the tenant's limits, and sets its compression. */
     public FakeTenants compress(long tenantId, boolean on) {
-        return limit(tenantId, new Limits(null, null, null, null, null, -1, -1, -1, -1, -1, -1, false, on));
+        return limit(
+                tenantId,
+                new Limits(
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        /* connections= */ -1,
+                        /* queues= */ -1,
+                        /* groups= */ -1,
+                        /* storageBytes= */ -1,
+                        /* messageBytes= */ -1,
+                        /* unackedMessages= */ -1,
+                        /* rejectOverRate= */ false,
+                        on));
     }
 
     private FakeTenants limit(long tenantId, Limits limits) {

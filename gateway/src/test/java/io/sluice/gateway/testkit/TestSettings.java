@@ -31,12 +31,14 @@ public final class TestSettings {
 
     /** Impatient with clients that do not connect. */
     public static GatewaySettings impatient(String cert, String key) {
-        return with(new TlsSettings(cert, key), 500, 5_000, List.of());
+        return with(
+                new TlsSettings(cert, key), /* connectTimeoutMs= */ 500, /* writeStallTimeoutMs= */ 5_000, List.of());
     }
 
     /** Leaves time for the upgrade to a WebSocket on a busy machine, and little more. */
     public static GatewaySettings impatientAfterUpgrade() {
-        return with(new TlsSettings("", ""), 4_000, 5_000, List.of());
+        return with(
+                new TlsSettings("", ""), /* connectTimeoutMs= */ 4_000, /* writeStallTimeoutMs= */ 5_000, List.of());
     }
 
     /** Behind load balancers at these addresses. */
@@ -46,17 +48,29 @@ public final class TestSettings {
 
     private static GatewaySettings with(
             TlsSettings tls, int connectTimeoutMs, int writeStallTimeoutMs, List<String> proxies) {
-        return with(tls, connectTimeoutMs, writeStallTimeoutMs, proxies, 5_000, CONSUMERS);
+        return with(tls, connectTimeoutMs, writeStallTimeoutMs, proxies, /* graceMs= */ 5_000, CONSUMERS);
     }
 
     /** Consumers cannot resume. */
     public static GatewaySettings withoutGrace() {
-        return with(new TlsSettings("", ""), CONNECT_TIMEOUT_MS, 5_000, List.of(), 0, CONSUMERS);
+        return with(
+                new TlsSettings("", ""),
+                CONNECT_TIMEOUT_MS,
+                /* writeStallTimeoutMs= */ 5_000,
+                List.of(),
+                /* graceMs= */ 0,
+                CONSUMERS);
     }
 
     /** A connection may have so many consumers. */
     public static GatewaySettings withConsumers(int count) {
-        return with(new TlsSettings("", ""), CONNECT_TIMEOUT_MS, 5_000, List.of(), 5_000, count);
+        return with(
+                new TlsSettings("", ""),
+                CONNECT_TIMEOUT_MS,
+                /* writeStallTimeoutMs= */ 5_000,
+                List.of(),
+                /* graceMs= */ 5_000,
+                count);
     }
 
     private static GatewaySettings with(
@@ -69,20 +83,20 @@ public final class TestSettings {
         return new GatewaySettings(
                 "127.0.0.1",
                 "",
-                0,
-                0,
+                /* tcpPort= */ 0,
+                /* httpPort= */ 0,
                 tls,
                 connectTimeoutMs,
-                10_000,
+                /* heartbeatMs= */ 10_000,
                 FRAME_BYTES,
-                100,
+                /* maxConnections= */ 100,
                 SOCKETS_PER_ADDRESS,
                 proxies,
                 consumers,
-                4,
-                20,
-                1_000,
-                4 << 20,
+                /* maxProducersPerConnection= */ 4,
+                /* clientMemoryPercent= */ 20,
+                /* maxPrefetchCount= */ 1_000,
+                /* maxPrefetchBytes= */ 4 << 20,
                 writeStallTimeoutMs,
                 graceMs);
     }

@@ -100,7 +100,20 @@ final class CatchUpBenchmark {
 
     private static LogSettings settings() {
         return new LogSettings(
-                1, 32 << 20, 2, 1 << 20, 256 << 10, 2, 32 << 20, 1L << 40, 1L << 40, 1L << 30, 30, 1 << 20, 0, 3);
+                /* shards= */ 1,
+                /* segmentBytes= */ 32 << 20,
+                /* spareSegments= */ 2,
+                /* maxEntryBytes= */ 1 << 20,
+                /* batchBytes= */ 256 << 10,
+                /* inFlightEntries= */ 2,
+                /* tailCacheBytes= */ 32 << 20,
+                /* snapshotLogBytes= */ 1L << 40,
+                /* catchUpLogBytes= */ 1L << 40,
+                /* snapshotBytesPerSecond= */ 1L << 30,
+                /* relocateBelowPercent= */ 30,
+                /* relocateBytesPerSecond= */ 1 << 20,
+                /* reserveBytes= */ 0,
+                /* replicas= */ 3);
     }
 
     private Replica leader() {

@@ -27,8 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = "sluice.bench", matches = ".+")
 final class LogBenchmark {
-    private static final LogSettings SETTINGS =
-            new LogSettings(1, 64 << 20, 4, 1 << 20, 256 << 10, 2, 32 << 20, 1L << 40, 30, 1 << 20, 0);
+    private static final LogSettings SETTINGS = new LogSettings(
+            /* shards= */ 1,
+            /* segmentBytes= */ 64 << 20,
+            /* spareSegments= */ 4,
+            /* maxEntryBytes= */ 1 << 20,
+            /* batchBytes= */ 256 << 10,
+            /* inFlightEntries= */ 2,
+            /* tailCacheBytes= */ 32 << 20,
+            /* snapshotLogBytes= */ 1L << 40,
+            /* relocateBelowPercent= */ 30,
+            /* relocateBytesPerSecond= */ 1 << 20,
+            /* reserveBytes= */ 0);
     private static final int ROUNDS = 5;
 
     @TempDir

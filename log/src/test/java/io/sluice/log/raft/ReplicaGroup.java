@@ -44,20 +44,20 @@ final class ReplicaGroup implements AutoCloseable {
     /** @param snapshotLogBytes distance of snapshots, and twice that as long as someone is behind */
     static LogSettings settings(long snapshotLogBytes, long catchUpLogBytes, long snapshotBytesPerSecond) {
         return new LogSettings(
-                1,
-                256 << 10,
-                2,
-                64 << 10,
-                64 << 10,
-                2,
-                64 << 10,
+                /* shards= */ 1,
+                /* segmentBytes= */ 256 << 10,
+                /* spareSegments= */ 2,
+                /* maxEntryBytes= */ 64 << 10,
+                /* batchBytes= */ 64 << 10,
+                /* inFlightEntries= */ 2,
+                /* tailCacheBytes= */ 64 << 10,
                 snapshotLogBytes,
                 catchUpLogBytes,
                 snapshotBytesPerSecond,
-                30,
-                1 << 20,
-                0,
-                3);
+                /* relocateBelowPercent= */ 30,
+                /* relocateBytesPerSecond= */ 1 << 20,
+                /* reserveBytes= */ 0,
+                /* replicas= */ 3);
     }
 
     Path folder(String id) {

@@ -24,7 +24,7 @@ public record ChangePresence(int requestId, String group, int flags, long expiry
     public static final long SAME_EXPIRY = -1;
 
     public static ChangePresence set(int requestId, String group, Map<String, String> state) {
-        return new ChangePresence(requestId, group, 0, SAME_EXPIRY, state);
+        return new ChangePresence(requestId, group, /* flags= */ 0, SAME_EXPIRY, state);
     }
 
     public static ChangePresence leave(int requestId, String group, boolean dropWill, long expiryMs) {

@@ -23,11 +23,11 @@ public record Declare(int requestId, DeclareAction action, String queue, int con
         implements Frame {
 
     public static Declare inspect(int requestId, String queue) {
-        return new Declare(requestId, DeclareAction.INSPECT, queue, 0, LocalQueueSpec.NONE);
+        return new Declare(requestId, DeclareAction.INSPECT, queue, /* conditions= */ 0, LocalQueueSpec.NONE);
     }
 
     public static Declare make(int requestId, String queue, LocalQueueSpec spec) {
-        return new Declare(requestId, DeclareAction.MAKE, queue, 0, spec);
+        return new Declare(requestId, DeclareAction.MAKE, queue, /* conditions= */ 0, spec);
     }
 
     public static Declare makeIfExpiring(int requestId, String queue, LocalQueueSpec spec) {
@@ -35,7 +35,7 @@ public record Declare(int requestId, DeclareAction action, String queue, int con
     }
 
     public static Declare purge(int requestId, String queue) {
-        return new Declare(requestId, DeclareAction.PURGE, queue, 0, LocalQueueSpec.NONE);
+        return new Declare(requestId, DeclareAction.PURGE, queue, /* conditions= */ 0, LocalQueueSpec.NONE);
     }
 
     public static Declare delete(int requestId, String queue, boolean ifUnused, boolean ifEmpty) {

@@ -59,7 +59,7 @@ public record Deliver(
                 firstOffset,
                 failureCount,
                 partition,
-                0);
+                /* partitionTag= */ 0);
     }
 
     /** Of a queue without partitions. */
@@ -85,7 +85,7 @@ public record Deliver(
                 messages,
                 firstOffset,
                 failureCount,
-                0);
+                /* partition= */ 0);
     }
 
     /** Of messages that never failed. */
@@ -99,7 +99,17 @@ public record Deliver(
             @Nullable DeadLetter deadLetter,
             ByteBuffer messages,
             long firstOffset) {
-        this(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, firstOffset, 0);
+        this(
+                handle,
+                firstTag,
+                count,
+                deliveryCount,
+                timestampMs,
+                settledFrames,
+                deadLetter,
+                messages,
+                firstOffset,
+                /* failureCount= */ 0);
     }
 
     /** Of a queue that is no stream. */
@@ -112,13 +122,23 @@ public record Deliver(
             long settledFrames,
             @Nullable DeadLetter deadLetter,
             ByteBuffer messages) {
-        this(handle, firstTag, count, deliveryCount, timestampMs, settledFrames, deadLetter, messages, 0, 0);
+        this(
+                handle,
+                firstTag,
+                count,
+                deliveryCount,
+                timestampMs,
+                settledFrames,
+                deadLetter,
+                messages,
+                /* firstOffset= */ 0,
+                /* failureCount= */ 0);
     }
 
     /** @deprecated Name {@code settledFrames} and {@code deadLetter} too. */
     @Deprecated
     public Deliver(int handle, long firstTag, int count, int deliveryCount, long timestampMs, ByteBuffer messages) {
-        this(handle, firstTag, count, deliveryCount, timestampMs, 0, null, messages);
+        this(handle, firstTag, count, deliveryCount, timestampMs, /* settledFrames= */ 0, null, messages);
     }
 
     /** Offset of the message with that tag; 0 outside a stream. */

@@ -237,7 +237,7 @@ public final class FrameDecoder {
         }
         // The bound holds for what the frame has grown to.
         if (checkLength(frame.getInt(0))) {
-            decodeBody(type, frame, 0, frame.getInt(0), frames);
+            decodeBody(type, frame, /* start= */ 0, frame.getInt(0), frames);
         }
     }
 

@@ -15,7 +15,7 @@ public record ProducerOpened(int requestId, int handle, long lastSequence, long 
     /** @deprecated Name {@code rejectOverRate} too. */
     @Deprecated
     public ProducerOpened(int requestId, int handle, long lastSequence, long creditLimit) {
-        this(requestId, handle, lastSequence, creditLimit, false);
+        this(requestId, handle, lastSequence, creditLimit, /* rejectOverRate= */ false);
     }
 
     static Frame read(BodyReader in) {

@@ -65,7 +65,7 @@ public record Publish(
             String queue, int count, int bytes, @Nullable Routing routing, long presence) {
         /** One that depends on no presence. */
         public Section(String queue, int count, int bytes, @Nullable Routing routing) {
-            this(queue, count, bytes, routing, 0);
+            this(queue, count, bytes, routing, /* presence= */ 0);
         }
 
         /** One for a queue. */
@@ -75,7 +75,7 @@ public record Publish(
 
         /** One for an exchange, without messages so far. Needs {@link Features#EXCHANGES}. */
         public static Section routed(Routing routing) {
-            return new Section("", 0, 0, routing);
+            return new Section("", /* count= */ 0, /* bytes= */ 0, routing);
         }
 
         /** The same destination for other messages. */

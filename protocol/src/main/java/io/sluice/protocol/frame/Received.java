@@ -52,7 +52,15 @@ public record Received(int requestId, List<Item> items, int partition) implement
                 @Nullable DeadLetter deadLetter,
                 ByteBuffer message,
                 long offset) {
-            this(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, offset, 0);
+            this(
+                    receipt,
+                    deliveryCount,
+                    publishedMs,
+                    firstDeliveredMs,
+                    deadLetter,
+                    message,
+                    offset,
+                    /* failureCount= */ 0);
         }
 
         /** Of a queue that is no stream. */
@@ -63,7 +71,7 @@ public record Received(int requestId, List<Item> items, int partition) implement
                 long firstDeliveredMs,
                 @Nullable DeadLetter deadLetter,
                 ByteBuffer message) {
-            this(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, 0);
+            this(receipt, deliveryCount, publishedMs, firstDeliveredMs, deadLetter, message, /* offset= */ 0);
         }
 
         private Item with(long newOffset, int failures) {

@@ -43,7 +43,7 @@ public record ResumeConsumer(
     /** For a client that takes deliveries at once. */
     public ResumeConsumer(
             int requestId, long consumerId, long lastTag, int prefetchCount, int prefetchBytes, String queue) {
-        this(requestId, consumerId, lastTag, prefetchCount, prefetchBytes, queue, 0);
+        this(requestId, consumerId, lastTag, prefetchCount, prefetchBytes, queue, /* repeatedFrames= */ 0);
     }
 
     static Frame read(BodyReader in) {
@@ -52,7 +52,7 @@ public record ResumeConsumer(
         long lastTag = in.u64("lastTag");
         // The first clients ended here.
         return in.atEnd()
-                ? new ResumeConsumer(requestId, consumerId, lastTag, 0, 0, "")
+                ? new ResumeConsumer(requestId, consumerId, lastTag, /* prefetchCount= */ 0, /* prefetchBytes= */ 0, "")
                 : new ResumeConsumer(
                         requestId,
                         consumerId,

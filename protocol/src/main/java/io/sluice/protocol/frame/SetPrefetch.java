@@ -18,19 +18,19 @@ public record SetPrefetch(int handle, int prefetchCount, int prefetchBytes, int 
     public static final int GROW = 2;
 
     public SetPrefetch(int handle, int prefetchCount, int prefetchBytes) {
-        this(handle, prefetchCount, prefetchBytes, 0, 0);
+        this(handle, prefetchCount, prefetchBytes, /* requestId= */ 0, /* flags= */ 0);
     }
 
     public static SetPrefetch growing(int handle, int upToCount) {
-        return new SetPrefetch(handle, upToCount, 0, 0, GROW);
+        return new SetPrefetch(handle, upToCount, /* prefetchBytes= */ 0, /* requestId= */ 0, GROW);
     }
 
     public static SetPrefetch answered(int requestId, int handle, int prefetchCount) {
-        return new SetPrefetch(handle, prefetchCount, 0, requestId, 0);
+        return new SetPrefetch(handle, prefetchCount, /* prefetchBytes= */ 0, requestId, /* flags= */ 0);
     }
 
     public static SetPrefetch stop(int requestId, int handle) {
-        return new SetPrefetch(handle, 0, 1, requestId, STOP);
+        return new SetPrefetch(handle, /* prefetchCount= */ 0, /* prefetchBytes= */ 1, requestId, STOP);
     }
 
     public SetPrefetch withBytes(int bytes) {

@@ -33,13 +33,20 @@ public record Subscribed(
             int prefetchBytes,
             boolean ordersByKey,
             QueueBounds bounds) {
-        this(requestId, handle, consumerId, prefetchCount, prefetchBytes, ordersByKey, bounds, false);
+        this(requestId, handle, consumerId, prefetchCount, prefetchBytes, ordersByKey, bounds, /* lasting= */ false);
     }
 
     /** @deprecated Name the prefetch, the order and the bounds too. */
     @Deprecated
     public Subscribed(int requestId, int handle, long consumerId) {
-        this(requestId, handle, consumerId, 0, 0, false, QueueBounds.NONE);
+        this(
+                requestId,
+                handle,
+                consumerId,
+                /* prefetchCount= */ 0,
+                /* prefetchBytes= */ 0,
+                /* ordersByKey= */ false,
+                QueueBounds.NONE);
     }
 
     static Frame read(BodyReader in) {

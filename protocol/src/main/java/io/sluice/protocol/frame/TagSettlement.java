@@ -36,7 +36,7 @@ public record TagSettlement(int handle, Nack.@Nullable Outcome outcome, long del
     }
 
     public static TagSettlement ack(int handle, long firstTag, long lastTag) {
-        return new TagSettlement(handle, null, 0, firstTag, lastTag);
+        return new TagSettlement(handle, null, /* delayMs= */ 0, firstTag, lastTag);
     }
 
     static List<TagSettlement> readAll(BodyReader in) {

@@ -15,7 +15,7 @@ public record Throttled(String limit, String scope, int waitMs, long tokensLeft,
     /** @deprecated Name {@code perSecond} too. */
     @Deprecated
     public Throttled(String limit, String scope, int waitMs, long tokensLeft) {
-        this(limit, scope, waitMs, tokensLeft, 0);
+        this(limit, scope, waitMs, tokensLeft, /* perSecond= */ 0);
     }
 
     static Frame read(BodyReader in) {

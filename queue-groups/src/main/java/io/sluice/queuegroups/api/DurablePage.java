@@ -17,7 +17,7 @@ public record DurablePage(boolean found, boolean growing, List<Durable> subscrip
      */
     public static final String GROWTH = "~growth";
 
-    public static final DurablePage MISSING = new DurablePage(false, false, List.of(), "");
+    public static final DurablePage MISSING = new DurablePage(/* found= */ false, /* growing= */ false, List.of(), "");
 
     /**
      * The settings of one durable subscription.

@@ -21,7 +21,8 @@ public record MatchSurvey(
         long copiedRuns,
         long copiedBytes) {
 
-    public static final MatchSurvey NOTHING = new MatchSurvey(List.of(), "", 0, false, 0, 0);
+    public static final MatchSurvey NOTHING = new MatchSurvey(
+            List.of(), "", /* unread= */ 0, /* scans= */ false, /* copiedRuns= */ 0, /* copiedBytes= */ 0);
 
     /** Requests the survey of one subscription. */
     public record Query(long groupId, long queueId, String name) {}

@@ -11,7 +11,7 @@ package io.sluice.queuegroups.api;
 public record Peek(
         long tenantId, long groupId, long queueId, Part part, long after, int most, boolean content, boolean whole) {
     public Peek(long tenantId, long groupId, long queueId, Part part, long after, int max, boolean content) {
-        this(tenantId, groupId, queueId, part, after, max, content, false);
+        this(tenantId, groupId, queueId, part, after, max, content, /* whole= */ false);
     }
 
     /** Selects which of a queue's messages are returned. */

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param messages the result of a query about a session state, or about a {@link Subject} that has no rows
  */
 public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapBytes, long messages, boolean quarantined) {
-    public static final QueueSurvey EMPTY = new QueueSurvey(List.of(), 0, 0, 0, false);
+    public static final QueueSurvey EMPTY = new QueueSurvey(
+            List.of(), /* nextId= */ 0, /* groupHeapBytes= */ 0, /* messages= */ 0, /* quarantined= */ false);
 
     /** Messages that a change would let expire within this time count as dropped by the change. */
     public static final long SOON_MS = 10_000;
@@ -94,7 +95,7 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
      */
     public record Arriving(long queueId, long messages, long bytes, long results) {
         public static Arriving none(long queueId) {
-            return new Arriving(queueId, 0, 0, 0);
+            return new Arriving(queueId, /* messages= */ 0, /* bytes= */ 0, /* results= */ 0);
         }
 
         public Arriving plus(Arriving other) {
@@ -168,7 +169,13 @@ public record QueueSurvey(List<Surveyed> queues, long nextId, long groupHeapByte
      */
     public record Excess(
             long overflowing, long expiring, long lifeMs, boolean counted, long idleMs, boolean deadLettered) {
-        public static final Excess NONE = new Excess(0, 0, 0, true, 0, false);
+        public static final Excess NONE = new Excess(
+                /* overflowing= */ 0,
+                /* expiring= */ 0,
+                /* lifeMs= */ 0,
+                /* counted= */ true,
+                /* idleMs= */ 0,
+                /* deadLettered= */ false);
     }
 
     /** Returns the time to live of messages under these options, or 0 for no limit. */

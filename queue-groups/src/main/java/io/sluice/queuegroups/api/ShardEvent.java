@@ -79,7 +79,7 @@ public sealed interface ShardEvent extends Effect {
             implements ShardEvent {
         /** Creates the event without an offset and a role. */
         public Subscribed(long sender, int epoch, boolean ordersByKey, QueueBounds bounds) {
-            this(sender, epoch, ordersByKey, bounds, 0, ConsumerRole.NONE);
+            this(sender, epoch, ordersByKey, bounds, /* offset= */ 0, ConsumerRole.NONE);
         }
 
         /** Creates the event for a queue without limits. */
@@ -182,8 +182,8 @@ public sealed interface ShardEvent extends Effect {
                     settledFrames,
                     deadLetter,
                     messages,
-                    0,
-                    0);
+                    /* firstOffset= */ 0,
+                    /* failureCount= */ 0);
         }
 
         /** Returns the offset of the message with the given tag, or 0 if the queue is not a stream. */

@@ -31,10 +31,12 @@ public record StreamPage(List<Part> parts) {
             List<Piece> pieces,
             long unstableCount) {
         /** The result for a stream that is moving, is being refilled, or is not in this shard. */
-        public static final Part UNAVAILABLE = at(0, 0, 0, Unread.NONE);
+        public static final Part UNAVAILABLE =
+                at(/* firstOffset= */ 0, /* endOffset= */ 0, /* offset= */ 0, Unread.NONE);
 
         public static Part at(long firstOffset, long endOffset, long offset, Unread unread) {
-            return new Part(firstOffset, endOffset, offset, StreamRead.NO_TIME, unread, List.of(), 0);
+            return new Part(
+                    firstOffset, endOffset, offset, StreamRead.NO_TIME, unread, List.of(), /* unstableCount= */ 0);
         }
 
         public Part stableUpTo(long stableOffset) {

@@ -59,11 +59,12 @@ public record StreamRead(
             long groupId, long queueId, long offset, int maxCount, int maxBytes, long timeMs, boolean uncommitted) {
         /** Creates a cursor that reads only committed messages. */
         public Cursor(long groupId, long queueId, long offset, int maxCount, int maxBytes, long timeMs) {
-            this(groupId, queueId, offset, maxCount, maxBytes, timeMs, false);
+            this(groupId, queueId, offset, maxCount, maxBytes, timeMs, /* uncommitted= */ false);
         }
     }
 
     public static StreamRead search(long tenantId, List<Cursor> cursors) {
-        return new StreamRead(Kind.SEARCH, tenantId, 0, 0, 0, 0, cursors);
+        return new StreamRead(
+                Kind.SEARCH, tenantId, /* origin= */ 0, /* reader= */ 0, /* minBytes= */ 0, /* waitMs= */ 0, cursors);
     }
 }

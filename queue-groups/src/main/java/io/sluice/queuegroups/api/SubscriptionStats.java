@@ -58,9 +58,9 @@ public record SubscriptionStats(
                 oldestAgeMs,
                 unacked,
                 missed,
-                0,
+                /* offset= */ 0,
                 "",
-                0,
+                /* out= */ 0,
                 SubscriptionMode.DEFAULT);
     }
 

@@ -24,7 +24,8 @@ public record SubscriptionSurvey(
     /** Visiting this many {@link #runs} blocks the other tenants of the shard for about 20 ms. */
     public static final long MAX_RUNS = 100_000;
 
-    public static final SubscriptionSurvey NOTHING = new SubscriptionSurvey(List.of(), "", 0, 0, 0, 0, 0);
+    public static final SubscriptionSurvey NOTHING = new SubscriptionSurvey(
+            List.of(), "", /* messages= */ 0, /* bytes= */ 0, /* heapBytes= */ 0, /* runs= */ 0, /* nextId= */ 0);
 
     /**
      * Requests the survey of one subscription.

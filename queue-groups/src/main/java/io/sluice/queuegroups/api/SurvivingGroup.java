@@ -11,7 +11,7 @@ import java.util.Map;
 public record SurvivingGroup(
         int shard, long tenantId, long groupId, String name, Map<Long, Defined> queues, boolean hasKept) {
     public SurvivingGroup(int shard, long tenantId, long groupId, String name, Map<Long, Defined> queues) {
-        this(shard, tenantId, groupId, name, queues, false);
+        this(shard, tenantId, groupId, name, queues, /* hasKept= */ false);
     }
 
     /**

@@ -19,7 +19,7 @@ public record UsagePage(long source, List<Row> rows, boolean more, Query next) {
     }
 
     public static UsagePage empty(Query query) {
-        return new UsagePage(1, List.of(), false, query);
+        return new UsagePage(/* source= */ 1, List.of(), /* more= */ false, query);
     }
 
     /**
@@ -31,7 +31,7 @@ public record UsagePage(long source, List<Row> rows, boolean more, Query next) {
      */
     public record Query(long tenantId, boolean stored, long endHour, long hour, long groupId, long queueId) {
         public static Query counts(long tenantId, long fromHour, long endHour) {
-            return new Query(tenantId, false, endHour, fromHour, 0, 0);
+            return new Query(tenantId, /* stored= */ false, endHour, fromHour, /* groupId= */ 0, /* queueId= */ 0);
         }
 
         /**
@@ -40,7 +40,7 @@ public record UsagePage(long source, List<Row> rows, boolean more, Query next) {
          * @param hour the hour with which the rows are labelled
          */
         public static Query storedBytes(long tenantId, long hour) {
-            return new Query(tenantId, true, hour + 1, hour, 0, 0);
+            return new Query(tenantId, /* stored= */ true, hour + 1, hour, /* groupId= */ 0, /* queueId= */ 0);
         }
 
         public Query after(long lastHour, long lastGroupId, long lastQueueId) {

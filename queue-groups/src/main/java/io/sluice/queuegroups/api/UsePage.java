@@ -57,11 +57,17 @@ public record UsePage(List<Row> rows, long nextId) {
      */
     public record Query(long groupId, Subject subject, long queueId, String name, ByteBuffer change, long afterId) {
         public static Query of(long groupId, Subject subject, long queueId, String name) {
-            return new Query(groupId, subject, queueId, name, ByteBuffer.allocate(0), 0);
+            return new Query(groupId, subject, queueId, name, ByteBuffer.allocate(0), /* afterId= */ 0);
         }
 
         public static Query of(long groupId, RoutingChange change) {
-            return new Query(groupId, Subject.ROUTING, 0, "", ByteBuffer.wrap(change.toBytes()), 0);
+            return new Query(
+                    groupId,
+                    Subject.ROUTING,
+                    /* queueId= */ 0,
+                    "",
+                    ByteBuffer.wrap(change.toBytes()),
+                    /* afterId= */ 0);
         }
 
         public Query about(Subject other) {

@@ -74,7 +74,13 @@ final class ReplyOutbox {
 
     private void flush(Way way, Window window) {
         // With term 0 and version 1, the batch says nothing about the shard that it names.
-        EventBatch batch = new EventBatch(way.origin, 0, 0, 1, Sharing.UNKNOWN, List.copyOf(window.gathered));
+        EventBatch batch = new EventBatch(
+                way.origin,
+                /* shard= */ 0,
+                /* term= */ 0,
+                /* version= */ 1,
+                Sharing.UNKNOWN,
+                List.copyOf(window.gathered));
         long bytes = window.gatheredBytes;
         List<Consumer<ReplyOutcome>> listeners = List.copyOf(window.listeners);
         window.listeners.clear();

@@ -67,7 +67,7 @@ final class SubscriptionsWire implements LocalCodec.WireForm<SubscriptionList> {
                     in.i64(),
                     in.i64(),
                     in.i64(),
-                    0,
+                    /* offset= */ 0,
                     (bits & WHERE) == 0 ? "" : in.name(),
                     (bits & OUT) == 0 ? 0 : in.i64(),
                     SubscriptionMode.values()[(bits >> MODE_SHIFT) & 3]));

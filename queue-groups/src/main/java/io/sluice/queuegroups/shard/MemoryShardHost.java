@@ -131,7 +131,10 @@ final class MemoryShardHost {
 
     private void drop() {
         if (memoryShard != null) {
-            LOG.info("this node is no longer the leader of shard {}: its in-memory queue groups lose their messages", home.shard());
+            LOG.info(
+                    "this node is no longer the leader of shard {}: its"
+                            + " in-memory queue groups lose their messages",
+                    home.shard());
             memoryShard.close();
             memoryShard = null;
             heldBytes.set(0);

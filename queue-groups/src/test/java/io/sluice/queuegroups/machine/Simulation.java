@@ -84,15 +84,15 @@ final class Simulation {
         this.random = new Random(seed);
         boolean exactBytes = random.nextBoolean();
         this.limits = new MachineLimits(
-                1_000,
-                20_000,
-                1_000,
+                /* maxProducersPerGroup= */ 1_000,
+                /* producerExpiryMs= */ 20_000,
+                /* maxConsumersPerQueue= */ 1_000,
                 random.nextInt(4) == 0 ? 8 : 65_536,
                 random.nextInt(6) == 0 ? 12 : 100_000,
                 random.nextInt(4) == 0 ? 2 : 10_000,
-                1 << 20,
+                /* maxProducerBytesPerTenant= */ 1 << 20,
                 random.nextInt(3) == 0 ? 3 : 1_000,
-                10_000,
+                /* maxSubscriptionsPerTenant= */ 10_000,
                 random.nextInt(4) == 0 ? 15 : 10_000);
         this.model = new Model(exactBytes, limits);
         this.machine = new ShardMachine(limits, source(history));

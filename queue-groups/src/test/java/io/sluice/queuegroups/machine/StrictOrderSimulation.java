@@ -49,8 +49,17 @@ final class StrictOrderSimulation {
     private static final long DEAD = 11;
     private static final int STEPS = 250;
     private static final int GRACE_MS = 700;
-    private static final MachineLimits FEW_RUNS =
-            new MachineLimits(100, 86_400_000L, 100, 4, 1_000, 64, 1 << 20, 1_000, 100, 100);
+    private static final MachineLimits FEW_RUNS = new MachineLimits(
+            /* maxProducersPerGroup= */ 100,
+            /* producerExpiryMs= */ 86_400_000L,
+            /* maxConsumersPerQueue= */ 100,
+            /* maxUnsettledRunsPerQueue= */ 4,
+            /* maxUnsettledRunsPerTenant= */ 1_000,
+            /* maxRejectedRangesPerProducer= */ 64,
+            /* maxProducerBytesPerTenant= */ 1 << 20,
+            /* tickWorkCount= */ 1_000,
+            /* maxSubscriptionsPerTenant= */ 100,
+            /* maxDedupeIdsPerTenant= */ 100);
 
     private final Harness h;
     private final Random random;

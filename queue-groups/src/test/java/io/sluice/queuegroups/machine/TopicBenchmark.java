@@ -27,8 +27,17 @@ class TopicBenchmark {
 
     /** With durable subscriptions that have no consumers. */
     private static final class Topic {
-        private final Harness h =
-                new Harness(new MachineLimits(10, 1L << 40, 10, 65_536, 131_072, 64, 16 << 20, 1_000, 100_000, 10));
+        private final Harness h = new Harness(new MachineLimits(
+                /* maxProducersPerGroup= */ 10,
+                /* producerExpiryMs= */ 1L << 40,
+                /* maxConsumersPerQueue= */ 10,
+                /* maxUnsettledRunsPerQueue= */ 65_536,
+                /* maxUnsettledRunsPerTenant= */ 131_072,
+                /* maxRejectedRangesPerProducer= */ 64,
+                /* maxProducerBytesPerTenant= */ 16 << 20,
+                /* tickWorkCount= */ 1_000,
+                /* maxSubscriptionsPerTenant= */ 100_000,
+                /* maxDedupeIdsPerTenant= */ 10));
         private final int epoch = h.openProducer(1);
         private long sequence = 1;
 

@@ -114,7 +114,18 @@ final class UnfinishedWorkLogs {
     }
 
     private static void returnGrantedMessages(Harness h) {
-        h.apply(new MachineLimits(10, 60_000, 10, 10, 10, 10, 1 << 20, 1_000, 10_000, 1_000).forShard());
+        h.apply(new MachineLimits(
+                        /* maxProducersPerGroup= */ 10,
+                        /* producerExpiryMs= */ 60_000,
+                        /* maxConsumersPerQueue= */ 10,
+                        /* maxUnsettledRunsPerQueue= */ 10,
+                        /* maxUnsettledRunsPerTenant= */ 10,
+                        /* maxRejectedRangesPerProducer= */ 10,
+                        /* maxProducerBytesPerTenant= */ 1 << 20,
+                        /* tickWorkCount= */ 1_000,
+                        /* maxSubscriptionsPerTenant= */ 10_000,
+                        /* maxDedupeIdsPerTenant= */ 1_000)
+                .forShard());
         fill(h, 40);
         h.apply(h.subscribe(2, QUEUE, 40));
         assertThat(h.stats(QUEUE).unacked()).isLessThan(40);

@@ -50,7 +50,12 @@ final class TestNode implements AutoCloseable {
     private TestNode(Vertx vertx, Path folder, int boot, LogSettings log, long aheadMs) throws Exception {
         this.vertx = vertx;
         logs = LogNodes.start(LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, log), meters, TestNode::fatal);
-        GroupSettings settings = new GroupSettings(16 << 20, 2, 1000, 3_600_000, 10_000);
+        GroupSettings settings = new GroupSettings(
+                /* maxPendingBytesPerTenant= */ 16 << 20,
+                /* bodyReaderThreads= */ 2,
+                /* maxProducersPerGroup= */ 1000,
+                /* producerExpiryMs= */ 3_600_000,
+                /* gatewayLostMs= */ 10_000);
         QueueGroupsEnvironment env = new QueueGroupsEnvironment(
                 vertx, logs, log, settings, meters, new Names(), new NodeIdentity("n1", 1, boot), TestNode::fatal);
         UsageListener usage = (shard, tenants) -> {
@@ -78,7 +83,18 @@ final class TestNode implements AutoCloseable {
     }
 
     private static LogSettings settings(long tailCacheBytes) {
-        return new LogSettings(1, 8 << 20, 2, 2 << 20, 256 << 10, 2, tailCacheBytes, 16L << 20, 30, 32 << 20, 1 << 20);
+        return new LogSettings(
+                /* shards= */ 1,
+                /* segmentBytes= */ 8 << 20,
+                /* spareSegments= */ 2,
+                /* maxEntryBytes= */ 2 << 20,
+                /* batchBytes= */ 256 << 10,
+                /* inFlightEntries= */ 2,
+                tailCacheBytes,
+                /* snapshotLogBytes= */ 16L << 20,
+                /* relocateBelowPercent= */ 30,
+                /* relocateBytesPerSecond= */ 32 << 20,
+                /* reserveBytes= */ 1 << 20);
     }
 
     /** Defines the group and queue of a tenant whose ids are {@code offset} above the usual ones. */

@@ -26,7 +26,19 @@ import java.util.stream.Collectors;
 
 /** What one node has learned from {@link SimControl}. A key is its own name, and has all permissions in its tenant. */
 final class SimDirectory implements Directory {
-    private static final Limits UNLIMITED = new Limits(null, null, null, null, null, -1, -1, -1, -1, -1, -1, false);
+    private static final Limits UNLIMITED = new Limits(
+            null,
+            null,
+            null,
+            null,
+            null,
+            /* connections= */ -1,
+            /* queues= */ -1,
+            /* groups= */ -1,
+            /* storageBytes= */ -1,
+            /* messageBytes= */ -1,
+            /* unackedMessages= */ -1,
+            /* rejectOverRate= */ false);
 
     private final Map<Long, TenantView> tenants = new HashMap<>();
     private final Map<Long, Known> groups = new LinkedHashMap<>();

@@ -37,7 +37,17 @@ final class SimNode {
     static final int SHARDS = 2;
     /** With small batches, so that a group moves in several pieces. It consolidates at once. */
     private static final LogSettings LOG = new LogSettings(
-                    1, 8 << 20, 2, 2 << 20, 1 << 10, 2, 8 << 20, 16L << 20, 30, 32 << 20, 1 << 20)
+                    /* shards= */ 1,
+                    /* segmentBytes= */ 8 << 20,
+                    /* spareSegments= */ 2,
+                    /* maxEntryBytes= */ 2 << 20,
+                    /* batchBytes= */ 1 << 10,
+                    /* inFlightEntries= */ 2,
+                    /* tailCacheBytes= */ 8 << 20,
+                    /* snapshotLogBytes= */ 16L << 20,
+                    /* relocateBelowPercent= */ 30,
+                    /* relocateBytesPerSecond= */ 32 << 20,
+                    /* reserveBytes= */ 1 << 20)
             .consolidating(0, 4);
 
     final String id;
@@ -104,15 +114,15 @@ final class SimNode {
                 new Logs(started),
                 LOG,
                 new GroupSettings(
-                        16 << 20,
-                        0,
-                        1000,
-                        3_600_000,
-                        16 << 20,
-                        10_000,
+                        /* maxPendingBytesPerTenant= */ 16 << 20,
+                        /* bodyReaderThreads= */ 0,
+                        /* maxProducersPerGroup= */ 1000,
+                        /* producerExpiryMs= */ 3_600_000,
+                        /* maxProducerBytesPerTenant= */ 16 << 20,
+                        /* maxSubscriptionsPerTenant= */ 10_000,
                         "false",
-                        10_000,
-                        12,
+                        /* gatewayLostMs= */ 10_000,
+                        /* memoryPercent= */ 12,
                         cluster.moveBytesPerSecond,
                         ExpirySettings.DEFAULT),
                 startedMeters,

@@ -38,7 +38,12 @@ final class ShardsNode implements AutoCloseable {
 
     private static final int WAIT_S = 60;
     private static final int RESUME_GRACE_MS = 100;
-    private static final GroupSettings GROUPS = new GroupSettings(4 << 20, 1, 1_000, 3_600_000, 10_000);
+    private static final GroupSettings GROUPS = new GroupSettings(
+            /* maxPendingBytesPerTenant= */ 4 << 20,
+            /* bodyReaderThreads= */ 1,
+            /* maxProducersPerGroup= */ 1_000,
+            /* producerExpiryMs= */ 3_600_000,
+            /* gatewayLostMs= */ 10_000);
 
     /** Its own: a start that the power cut interrupts leaves its verticles and codecs behind. */
     final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(4));
@@ -82,7 +87,17 @@ final class ShardsNode implements AutoCloseable {
      */
     static ShardsNode start(Path folder, FileLayer files, int boot, int segmentBytes) throws IOException {
         LogSettings settings = new LogSettings(
-                        1, segmentBytes, 2, 256 << 10, 32 << 10, 2, 1 << 20, 2L * segmentBytes, 30, 32 << 20, 1 << 20)
+                        /* shards= */ 1,
+                        segmentBytes,
+                        /* spareSegments= */ 2,
+                        /* maxEntryBytes= */ 256 << 10,
+                        /* batchBytes= */ 32 << 10,
+                        /* inFlightEntries= */ 2,
+                        /* tailCacheBytes= */ 1 << 20,
+                        2L * segmentBytes,
+                        /* relocateBelowPercent= */ 30,
+                        /* relocateBytesPerSecond= */ 32 << 20,
+                        /* reserveBytes= */ 1 << 20)
                 .consolidating(0, 16);
         return new ShardsNode(
                 LogNodeOptions.of("n1", "test", "127.0.0.1", 0, folder, settings)

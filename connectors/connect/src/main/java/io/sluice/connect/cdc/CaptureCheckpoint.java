@@ -24,10 +24,12 @@ record CaptureCheckpoint(CapturePosition position, long beat, long seq, boolean 
             }
             String[] words = text.split(" ", 2);
             WalMark wal = new WalMark(Long.parseLong(words[0]), 0, Long.parseLong(words[1]));
-            return new CaptureCheckpoint(new CapturePosition(wal, Map.of(), List.of()), 0, 0, false);
+            return new CaptureCheckpoint(
+                    new CapturePosition(wal, Map.of(), List.of()), /* beat= */ 0, /* seq= */ 0, /* open= */ false);
         } catch (JsonProcessingException | NumberFormatException e) {
-            throw new ConnectorProblem("the connector's checkpoint is damaged, or from a newer release: run that release, or"
-                    + " delete the connector's row in sluice_positions to start again");
+            throw new ConnectorProblem(
+                    "the connector's checkpoint is damaged, or from a newer release: run that release, or"
+                            + " delete the connector's row in sluice_positions to start again");
         }
     }
 

@@ -29,7 +29,7 @@ record CaptureStart(Tenure tenure, SourceTables source) {
         }
         // It must exceed the beats in all backups, also where the checkpoint that counted them is lost.
         long first = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        CaptureCheckpoint fresh = new CaptureCheckpoint(anew(asked), 0, 0, false);
+        CaptureCheckpoint fresh = new CaptureCheckpoint(anew(asked), /* beat= */ 0, /* seq= */ 0, /* open= */ false);
         tenure.checkpoint().commit(tenure.client().transaction(), fresh.text());
         tenure.checkpoint().await();
         // Only now is the request forgotten.
@@ -52,7 +52,8 @@ record CaptureStart(Tenure tenure, SourceTables source) {
         } else if (!isPublished()) {
             throw source.lost();
         }
-        return new CaptureCheckpoint(position(wal, publish(), SnapshotNeed.NONE), 0, 0, false);
+        return new CaptureCheckpoint(
+                position(wal, publish(), SnapshotNeed.NONE), /* beat= */ 0, /* seq= */ 0, /* open= */ false);
     }
 
     /**

@@ -122,7 +122,8 @@ final class ChangeBatcher {
                 && QueueProbes.isState(tenure.client(), spec.queue())) {
             tenure.status()
                     .warn("the state queue " + spec.queue()
-                            + " still has the rows of the truncated table, unless you have purged it: purge the queue, and run "
+                            + " still has the rows of the truncated table, unless"
+                            + " you have purged it: purge the queue, and run "
                             + ChangeLayout.askForSnapshot(spec.name()));
         }
         entries.add(entry);

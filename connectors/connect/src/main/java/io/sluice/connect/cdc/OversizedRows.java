@@ -128,7 +128,8 @@ final class OversizedRows {
         suspects.keySet()
                 .forEach(table -> problems.put(
                         table,
-                        "a row is too large to publish, and the connector's log names its primary key: shorten or delete the row, or raise the"
+                        "a row is too large to publish, and the connector's log names"
+                                + " its primary key: shorten or delete the row, or raise the"
                                 + " quota messageBytes"));
         return problems;
     }

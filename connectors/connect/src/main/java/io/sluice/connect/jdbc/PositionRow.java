@@ -31,8 +31,8 @@ public final class PositionRow {
                 ? session.row("SELECT checkpoint_id, subject FROM sluice_positions WHERE connector = ?", connector)
                 : List.of();
         if (!row.isEmpty() && !row.get(1).equals(subject)) {
-            throw new ConnectorProblem("the connector's stored position is for '" + row.get(1) + "', not for '" + subject
-                    + "': to start again, give the connector another name");
+            throw new ConnectorProblem("the connector's stored position is for '" + row.get(1) + "', not for '"
+                    + subject + "': to start again, give the connector another name");
         }
         return row.isEmpty() ? null : row.get(0);
     }

@@ -77,8 +77,9 @@ final class KnownStreams {
                     + " may lack the last messages. To end this warning, exclude it");
         }
         if (!tighterOptions.isEmpty()) {
-            current.add("the copy of " + list(tighterOptions.keySet()) + " retains fewer messages than its source: raise "
-                    + String.join(" and ", new TreeSet<>(tighterOptions.values())) + " at the target");
+            current.add(
+                    "the copy of " + list(tighterOptions.keySet()) + " retains fewer messages than its source: raise "
+                            + String.join(" and ", new TreeSet<>(tighterOptions.values())) + " at the target");
         }
         warnings.stream().filter(warning -> !current.contains(warning)).forEach(status::withdraw);
         current.forEach(status::warn);

@@ -24,12 +24,13 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
     static final long UNKNOWN = -1;
 
     static PartitionPosition start(long next) {
-        return new PartitionPosition(next, 0, 0, UNKNOWN, 0, 0);
+        return new PartitionPosition(
+                next, /* offset= */ 0, /* timeMs= */ 0, UNKNOWN, /* writtenCount= */ 0, /* beginBy= */ 0);
     }
 
     static PartitionPosition parse(String text) {
         long[] words = Stream.of(text.split(" ")).mapToLong(Long::parseLong).toArray();
-        return new PartitionPosition(words[0], words[1], words[2], words[3], words[4], 0);
+        return new PartitionPosition(words[0], words[1], words[2], words[3], words[4], /* beginBy= */ 0);
     }
 
     static long checksum(Delivery delivery) {
@@ -42,7 +43,12 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
     /** @param addedCount the messages that were published up to and including this one */
     PartitionPosition after(Delivery last, int addedCount) {
         return new PartitionPosition(
-                last.offset() + 1, last.offset(), last.timestampMs(), checksum(last), writtenCount + addedCount, 0);
+                last.offset() + 1,
+                last.offset(),
+                last.timestampMs(),
+                checksum(last),
+                writtenCount + addedCount,
+                /* beginBy= */ 0);
     }
 
     /** Passes over offsets that have no message. */
@@ -68,7 +74,7 @@ record PartitionPosition(long next, long offset, long timeMs, long checksum, lon
 
     /** Continues in another history of the source, whose earlier messages are not newer than the last copied one. */
     PartitionPosition restartAt(long other) {
-        return new PartitionPosition(other, other - 1, timeMs, UNKNOWN, writtenCount, 0);
+        return new PartitionPosition(other, other - 1, timeMs, UNKNOWN, writtenCount, /* beginBy= */ 0);
     }
 
     /** Whether the message, which the source has at {@code offset}, is the one that was copied. */

@@ -104,8 +104,8 @@ final class SiteApi {
             return null;
         }
         if (!view.path("form").asText().equals("stream")) {
-            throw new ConnectorProblem(
-                    "the " + side + "'s " + address(queue) + " is not a stream: set its option form to stream, or exclude it");
+            throw new ConnectorProblem("the " + side + "'s " + address(queue)
+                    + " is not a stream: set its option form to stream, or exclude it");
         }
         return StreamInfo.of(view, side + "'s " + address(queue));
     }
@@ -219,8 +219,8 @@ final class SiteApi {
             context.init(null, trust.getTrustManagers(), null);
             return context;
         } catch (IOException | GeneralSecurityException e) {
-            throw new ConnectorProblem(
-                    "tlsTrust of the " + side + ": " + address.trust() + " is not a readable PEM file with certificates");
+            throw new ConnectorProblem("tlsTrust of the " + side + ": " + address.trust()
+                    + " is not a readable PEM file with certificates");
         }
     }
 }

@@ -360,7 +360,8 @@ final class StreamCopier {
                 && awayMs > options.path("tombstoneMs").asLong(Long.MAX_VALUE)) {
             run.status()
                     .warn("the copy of " + source.api().address(source.name())
-                            + " may still have deleted message keys, since the mirror was behind for longer than tombstoneMs");
+                            + " may still have deleted message keys, since the"
+                            + " mirror was behind for longer than tombstoneMs");
         }
     }
 }

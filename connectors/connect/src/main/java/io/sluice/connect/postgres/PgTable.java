@@ -96,7 +96,7 @@ public record PgTable(
                 readable,
                 owned,
                 filtered,
-                false,
+                /* deferrable= */ false,
                 membership,
                 columns,
                 index.columns(),

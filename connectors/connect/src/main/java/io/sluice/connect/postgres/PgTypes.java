@@ -55,7 +55,7 @@ public final class PgTypes {
         if (type == null || type.kind().equals("e")) {
             return new PgType(
                     "text",
-                    -1,
+                    /* modifier= */ -1,
                     "text",
                     null,
                     ",",
@@ -65,7 +65,7 @@ public final class PgTypes {
         } else if (type.element() != 0) {
             PgType element = resolve(type.element(), modifier, declared.replaceFirst("\\[]$", ""));
             String baseType = (element.element() == null ? element.baseType() : "text") + "[]";
-            return new PgType("", -1, baseType, element, type.delimiter(), List.of());
+            return new PgType("", /* modifier= */ -1, baseType, element, type.delimiter(), List.of());
         }
         return new PgType(
                 type.builtIn() || type.kind().equals("b") ? type.name() : "",

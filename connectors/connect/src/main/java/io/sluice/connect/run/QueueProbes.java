@@ -55,7 +55,8 @@ public final class QueueProbes {
     public static void requireStream(SluiceClient client, String queue) {
         SluiceException refusal = refusal(client, queue, probe().withSeek(StartPosition.LATEST));
         if (refusal != null) {
-            throw new ConnectorProblem(queue + " cannot be read as a stream; if it has another queue type, name that type in the sink's setting form ("
+            throw new ConnectorProblem(queue + " cannot be read as a stream; if it has another queue"
+                    + " type, name that type in the sink's setting form ("
                     + refusal.getMessage() + ")");
         }
     }
@@ -104,7 +105,8 @@ public final class QueueProbes {
         String group = QueueAddress.of(queue).group();
         try (Publisher unused = client.publisher(group)) {
             if (client.durability(group) == Durability.MEMORY) {
-                throw new ConnectorProblem("queue group " + group + " is in memory and can lose positions: use a queue group on disk");
+                throw new ConnectorProblem(
+                        "queue group " + group + " is in memory and can lose positions: use a queue group on disk");
             }
         }
     }

@@ -71,7 +71,8 @@ public final class YamlSection {
                 // Without a space after its colon, a password is part of the name.
                 throw at(
                         required(name).getStartMark(),
-                        name.replaceFirst("[:=].*", "") + ": is not a known setting here; the settings are " + String.join(", ", known));
+                        name.replaceFirst("[:=].*", "") + ": is not a known setting here; the settings are "
+                                + String.join(", ", known));
             }
         }
     }

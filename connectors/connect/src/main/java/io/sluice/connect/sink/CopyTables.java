@@ -60,7 +60,8 @@ final class CopyTables {
         SqlTable table = settings.findCopy(session, source);
         if (table == null) {
             throw new ConnectorProblem("the table " + settings.copyOf(session, source)
-                    + " is missing, or hidden from the database user: restore it, or exclude it. To copy it again, purge the stream, and " + SchemaReplay.NEW_SNAPSHOT);
+                    + " is missing, or hidden from the database user: restore it,"
+                    + " or exclude it. To copy it again, purge the stream, and " + SchemaReplay.NEW_SNAPSHOT);
         } else if (table.key().isEmpty()) {
             throw new ConnectorProblem(
                     "table " + table.name() + " has no primary key: add that of the source, or exclude the table");

@@ -20,6 +20,6 @@ record RowChange(Delivery delivery, Effect effect, List<@Nullable Object> values
     }
 
     static RowChange without(Delivery delivery, Effect effect, String reason) {
-        return new RowChange(delivery, effect, List.of(), 0, reason);
+        return new RowChange(delivery, effect, List.of(), /* bodyBytes= */ 0, reason);
     }
 }

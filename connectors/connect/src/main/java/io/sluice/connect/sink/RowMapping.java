@@ -134,7 +134,7 @@ final class RowMapping {
             } else if (body.length == 0) {
                 return ChangeLayout.TRUNCATE.equals(delivery.headers().get(ChangeLayout.OP))
                         ? RowChange.without(delivery, Effect.TRUNCATE, "")
-                        : new RowChange(delivery, Effect.DELETE, deletedKey(delivery), 0, "");
+                        : new RowChange(delivery, Effect.DELETE, deletedKey(delivery), /* bodyBytes= */ 0, "");
             }
             MessageContent message = new MessageContent(delivery, body, parser);
             for (String field : neededFields) {

@@ -43,7 +43,7 @@ record SchemaChange(
                     body.length,
                     null);
         } catch (Misfit | DamagedBodyException | NumberFormatException e) {
-            return new SchemaChange(delivery, "", 0, "", JSON.missingNode(), null, 0, null);
+            return new SchemaChange(delivery, "", /* seq= */ 0, "", JSON.missingNode(), null, /* bodyBytes= */ 0, null);
         }
     }
 

@@ -55,9 +55,9 @@ public final class SchemaSink implements TableConnector, CopyTarget {
         QueueProbes.requireQueue(client, spec.queue());
         QueueProbes.requireUndivided(client, spec.queue());
         if (!QueueProbes.canSeek(client, spec.queue(), 1)) {
-            throw new ConnectorProblem(
-                    spec.queue() + " must be a stream that the API key may consume: check the API key, or run `sluice queue put "
-                            + spec.queue() + " --set form=stream`");
+            throw new ConnectorProblem(spec.queue() + " must be a stream that the API key may consume:"
+                    + " check the API key, or run `sluice queue put "
+                    + spec.queue() + " --set form=stream`");
         }
     }
 

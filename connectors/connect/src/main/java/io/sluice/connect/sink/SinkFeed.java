@@ -135,7 +135,8 @@ final class SinkFeed<T extends SinkFeed.Mapped> {
         }
         long offset = delivery.offset();
         if (isStream != (offset > 0)) {
-            throw new ConnectorProblem(spec.queue() + " does not have the queue type " + form + ": correct the sink's setting form");
+            throw new ConnectorProblem(
+                    spec.queue() + " does not have the queue type " + form + ": correct the sink's setting form");
         }
         return !isStream || watch.isNew(delivery);
     }

@@ -97,8 +97,8 @@ final class SinkProgress implements StreamWatch.Policy {
     @Override
     public void missing(String cause) {
         if (!settings.skipMissing()) {
-            throw new ConnectorProblem(
-                    cause + ": raise its retention, and set skipMissing: true to continue without the missing messages");
+            throw new ConnectorProblem(cause + ": raise its retention, and set skipMissing: true"
+                    + " to continue without the missing messages");
         }
         tenure.status().warn("skipped messages that " + spec.queue() + " no longer had");
         LOG.warn("{}: {}", spec.name(), cause);

@@ -40,7 +40,8 @@ record SinkSettings(
                 settings.choice("truncate", "auto", "follow", "skip").toUpperCase(Locale.ROOT));
         if (mode == Mode.INSERT && !form.equals("stream")) {
             throw settings.wrong(
-                    "mode", "only a stream has the offsets to insert each message once: use a stream, or the mode upsert");
+                    "mode",
+                    "only a stream has the offsets to insert each message" + " once: use a stream, or the mode upsert");
         } else if (truncate == Truncation.FOLLOW && !form.equals("stream")) {
             throw settings.wrong("truncate", "only a stream keeps a truncation in order with all rows: use a stream");
         }

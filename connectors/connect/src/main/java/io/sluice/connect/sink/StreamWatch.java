@@ -67,7 +67,8 @@ final class StreamWatch {
             unverified = false;
             return false;
         } else if (offset <= lastOffset) {
-            throw new SluiceException(ErrorCode.UNAVAILABLE, "the subscription has restarted; seeking to the sink's position");
+            throw new SluiceException(
+                    ErrorCode.UNAVAILABLE, "the subscription has restarted; seeking to the sink's position");
         } else if (offset > lastOffset + 1) {
             checkGapBefore(offset);
         }

@@ -82,7 +82,8 @@ final class TableWriter {
             SqlRefusal refusal = commitOnceRelativesAreThere(change);
             if (refusal != null && refusal.byForeignKey() && RowMapping.isCaptured(delivery)) {
                 throw new ConnectorProblem("row " + delivery.key()
-                        + " waits for a related row because of a foreign key. If no other sink writes that row, drop the foreign key, or copy all tables by one cdc and one sink with `tables` ("
+                        + " waits for a related row because of a foreign key. If no other sink writes that row,"
+                        + " drop the foreign key, or copy all tables by one cdc and one sink with `tables` ("
                         + refusal.reason() + ")");
             } else if (refusal != null) {
                 refuse(row, refusal.reason());

@@ -60,7 +60,8 @@ interface ValuePath {
 
     private static ValuePath json(String text) {
         if (!JSON_STEP.matcher(text).replaceAll("").equals("$")) {
-            throw new IllegalArgumentException("'" + text + "' is not a path such as $.items[0].price or $['first name']");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a path such as $.items[0].price or $['first name']");
         }
         JsonPointer path = JsonPointer.empty();
         for (Matcher step = JSON_STEP.matcher(text); step.find(); ) {

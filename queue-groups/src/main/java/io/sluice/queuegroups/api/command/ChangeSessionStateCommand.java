@@ -32,7 +32,7 @@ public record ChangeSessionStateCommand(
 
     public ChangeSessionStateCommand(
             long sessionState, long serial, boolean dropWill, boolean leave, long expiryMs, Map<String, String> state) {
-        this(sessionState, serial, dropWill, leave, expiryMs, state, 0);
+        this(sessionState, serial, dropWill, leave, expiryMs, state, /* returnMs= */ 0);
     }
 
     @Override

@@ -31,12 +31,27 @@ public record DeclareCommand(
         implements Payload {
     /** Closes a defined queue for its deletion if it is {@linkplain IdleQueues idle}. Only the node sends this. */
     public static DeclareCommand expiry(String name, long idleMs) {
-        LocalQueueSpec spec = new LocalQueueSpec(false, false, idleMs, QueueOptions.DEFAULT, "");
-        return new DeclareCommand(DeclareAction.DELETE, name, 0, true, 0, 0, spec);
+        LocalQueueSpec spec =
+                new LocalQueueSpec(/* exclusive= */ false, /* autoDelete= */ false, idleMs, QueueOptions.DEFAULT, "");
+        return new DeclareCommand(
+                DeclareAction.DELETE,
+                name,
+                /* conditions= */ 0,
+                /* manages= */ true,
+                /* sessionState= */ 0,
+                /* room= */ 0,
+                spec);
     }
 
     public static DeclareCommand deletion(String name) {
-        return new DeclareCommand(DeclareAction.DELETE, name, 0, true, 0, 0, LocalQueueSpec.NONE);
+        return new DeclareCommand(
+                DeclareAction.DELETE,
+                name,
+                /* conditions= */ 0,
+                /* manages= */ true,
+                /* sessionState= */ 0,
+                /* room= */ 0,
+                LocalQueueSpec.NONE);
     }
 
     @Override

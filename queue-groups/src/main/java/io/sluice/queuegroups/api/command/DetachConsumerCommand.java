@@ -39,11 +39,11 @@ public record DetachConsumerCommand(
     private static final int HAS_UNSENT = 16;
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly, int returnMs) {
-        this(graceMs, suspectTag, failsAll, orderly, returnMs, Standing.WHOLE, 0);
+        this(graceMs, suspectTag, failsAll, orderly, returnMs, Standing.WHOLE, /* firstUnsentTag= */ 0);
     }
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll, boolean orderly) {
-        this(graceMs, suspectTag, failsAll, orderly, 0);
+        this(graceMs, suspectTag, failsAll, orderly, /* returnMs= */ 0);
     }
 
     public DetachConsumerCommand(long graceMs, long suspectTag, boolean failsAll) {

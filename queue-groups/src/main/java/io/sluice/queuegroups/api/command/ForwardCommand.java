@@ -43,12 +43,20 @@ public record ForwardCommand(
             int refusableCount,
             String subscription,
             ByteBuffer messages) {
-        this(queueId, fromGroupId, firstPosition, count, refusableCount, subscription, 0, messages);
+        this(
+                queueId,
+                fromGroupId,
+                firstPosition,
+                count,
+                refusableCount,
+                subscription,
+                /* remainingCount= */ 0,
+                messages);
     }
 
     /** Creates a command whose messages all wait for capacity if the queue is full. */
     public ForwardCommand(long queueId, long fromGroupId, long firstPosition, int count, ByteBuffer messages) {
-        this(queueId, fromGroupId, firstPosition, count, 0, "", messages);
+        this(queueId, fromGroupId, firstPosition, count, /* refusableCount= */ 0, "", messages);
     }
 
     @Override

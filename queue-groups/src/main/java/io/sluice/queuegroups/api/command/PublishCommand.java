@@ -76,7 +76,7 @@ public record PublishCommand(
             @Nullable Routing routing,
             long sessionState) {
         public Section(long queueId, int count, int bytes, int flags, @Nullable Routing routing) {
-            this(queueId, count, bytes, flags, routing, 0);
+            this(queueId, count, bytes, flags, routing, /* sessionState= */ 0);
         }
 
         public Section(long queueId, int count, int bytes, int flags) {
@@ -102,7 +102,7 @@ public record PublishCommand(
             ByteBuffer messages,
             @Nullable TransactionParts transaction,
             @Nullable Stamp stamp) {
-        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, 0, null);
+        this(epoch, firstSequence, atomic, sections, acks, messages, transaction, stamp, /* keyedDigest= */ 0, null);
     }
 
     /** Creates a command without a producer stamp. */

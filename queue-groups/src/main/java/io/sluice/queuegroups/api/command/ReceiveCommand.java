@@ -48,7 +48,7 @@ public record ReceiveCommand(List<Request> requests) implements Payload {
                 int maxBytes,
                 int waitMs,
                 int leaseMs) {
-            this(number, queueId, subscription, maxMessages, maxBytes, waitMs, leaseMs, false);
+            this(number, queueId, subscription, maxMessages, maxBytes, waitMs, leaseMs, /* visibility= */ false);
         }
 
         public Request(

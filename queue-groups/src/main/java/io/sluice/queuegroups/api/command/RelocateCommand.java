@@ -40,7 +40,7 @@ public record RelocateCommand(
     }
 
     public RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages, List<Long> otherQueueIds) {
-        this(queueId, moves, messages, otherQueueIds, false);
+        this(queueId, moves, messages, otherQueueIds, /* inAnyOrder= */ false);
     }
 
     public RelocateCommand(long queueId, List<MessageRange> moves, ByteBuffer messages) {

@@ -27,7 +27,7 @@ public record SetPrefetchCommand(int prefetchCount, long prefetchBytes, int numb
     }
 
     public SetPrefetchCommand(int prefetchCount, long prefetchBytes) {
-        this(prefetchCount, prefetchBytes, 0, false);
+        this(prefetchCount, prefetchBytes, /* number= */ 0, /* stop= */ false);
     }
 
     public SetPrefetchCommand(int prefetchCount, long prefetchBytes, int number, boolean stop) {

@@ -42,12 +42,12 @@ public record SubscribeCommand(
             SubscriptionSpec subscription,
             String keyName,
             boolean resumable) {
-        this(queueId, prefetchCount, prefetchBytes, subscription, keyName, resumable, false);
+        this(queueId, prefetchCount, prefetchBytes, subscription, keyName, resumable, /* part= */ false);
     }
 
     public SubscribeCommand(
             long queueId, int prefetchCount, long prefetchBytes, SubscriptionSpec subscription, String keyName) {
-        this(queueId, prefetchCount, prefetchBytes, subscription, keyName, true);
+        this(queueId, prefetchCount, prefetchBytes, subscription, keyName, /* resumable= */ true);
     }
 
     /** Creates a command for a work queue, or for a topic on which the consumer gets a private subscription. */

@@ -23,11 +23,11 @@ public record TransactionPage(List<Row> rows, Cursor next, int unfinishedCount) 
     /** Selects the rows of a page. The factory methods show how the components are combined. */
     public record Query(long groupId, String onlyName, boolean onlyUnfinished, Cursor after, int max) {
         public static Query one(long groupId, String name) {
-            return new Query(groupId, name, false, Cursor.NONE, 1);
+            return new Query(groupId, name, /* onlyUnfinished= */ false, Cursor.NONE, /* max= */ 1);
         }
 
         public static Query all(long groupId, Cursor after) {
-            return new Query(groupId, "", false, after, Integer.MAX_VALUE);
+            return new Query(groupId, "", /* onlyUnfinished= */ false, after, Integer.MAX_VALUE);
         }
 
         /**
@@ -35,7 +35,7 @@ public record TransactionPage(List<Row> rows, Cursor next, int unfinishedCount) 
          * appear on both.
          */
         public static Query unfinished(long groupId, Cursor after, int max) {
-            return new Query(groupId, "", true, after, max);
+            return new Query(groupId, "", /* onlyUnfinished= */ true, after, max);
         }
     }
 

@@ -90,7 +90,8 @@ public record TransactionStep(
      * open. The response is sent once the partitions accept the transaction's batches.
      */
     public static TransactionStep add(String name, Writer writer, List<Partition> partitions, String consumerGroup) {
-        return new TransactionStep(Kind.ADD, name, writer, 0, 0, partitions, consumerGroup, Map.of());
+        return new TransactionStep(
+                Kind.ADD, name, writer, /* number= */ 0, /* timeoutMs= */ 0, partitions, consumerGroup, Map.of());
     }
 
     /**
@@ -99,7 +100,8 @@ public record TransactionStep(
      * @param entries the offsets that the commit will store, and the fence of the consumer group's coordinator
      */
     public static TransactionStep stage(String name, Writer writer, String consumerGroup, Map<String, String> entries) {
-        return new TransactionStep(Kind.STAGE, name, writer, 0, 0, List.of(), consumerGroup, entries);
+        return new TransactionStep(
+                Kind.STAGE, name, writer, /* number= */ 0, /* timeoutMs= */ 0, List.of(), consumerGroup, entries);
     }
 
     /**
@@ -109,7 +111,8 @@ public record TransactionStep(
      *     0
      */
     public static TransactionStep end(String name, Writer writer, long number, boolean commit) {
-        return new TransactionStep(commit ? Kind.COMMIT : Kind.ABORT, name, writer, number, 0, List.of(), "", Map.of());
+        return new TransactionStep(
+                commit ? Kind.COMMIT : Kind.ABORT, name, writer, number, /* timeoutMs= */ 0, List.of(), "", Map.of());
     }
 
     /**
@@ -117,7 +120,7 @@ public record TransactionStep(
      * {@code NOT_FOUND} unless that transaction is open.
      */
     public static TransactionStep forceAbort(String name, Writer writer, long number) {
-        return new TransactionStep(Kind.FORCE_ABORT, name, writer, number, 0, List.of(), "", Map.of());
+        return new TransactionStep(Kind.FORCE_ABORT, name, writer, number, /* timeoutMs= */ 0, List.of(), "", Map.of());
     }
 
     /**
@@ -127,7 +130,15 @@ public record TransactionStep(
      * @param names a map whose keys are the names of the requested entries; empty for all
      */
     public static TransactionStep readOffsets(String consumerGroup, Map<String, String> names) {
-        return new TransactionStep(Kind.READ_OFFSETS, "", Writer.NONE, 0, 0, List.of(), consumerGroup, names);
+        return new TransactionStep(
+                Kind.READ_OFFSETS,
+                "",
+                Writer.NONE,
+                /* number= */ 0,
+                /* timeoutMs= */ 0,
+                List.of(),
+                consumerGroup,
+                names);
     }
 
     /**
@@ -135,7 +146,7 @@ public record TransactionStep(
      * timeouts of all open transactions. The response's number is the count of the group's transactional ids.
      */
     public static TransactionStep extend(int heldMs) {
-        return new TransactionStep(Kind.EXTEND, "", Writer.NONE, 0, heldMs, List.of(), "", Map.of());
+        return new TransactionStep(Kind.EXTEND, "", Writer.NONE, /* number= */ 0, heldMs, List.of(), "", Map.of());
     }
 
     /**
@@ -143,7 +154,8 @@ public record TransactionStep(
      * only while the transaction is open, and its number is then the timeout in ms.
      */
     public static TransactionStep keepAlive(String name, Writer writer) {
-        return new TransactionStep(Kind.KEEP_ALIVE, name, writer, 0, 0, List.of(), "", Map.of());
+        return new TransactionStep(
+                Kind.KEEP_ALIVE, name, writer, /* number= */ 0, /* timeoutMs= */ 0, List.of(), "", Map.of());
     }
 
     /**
@@ -152,7 +164,8 @@ public record TransactionStep(
      * continues in that group. Only then is the response {@code DONE}, and only then may the batch be sent again.
      */
     public static TransactionStep recheck(String name, Writer writer, Partition partition) {
-        return new TransactionStep(Kind.RECHECK, name, writer, 0, 0, List.of(partition), "", Map.of());
+        return new TransactionStep(
+                Kind.RECHECK, name, writer, /* number= */ 0, /* timeoutMs= */ 0, List.of(partition), "", Map.of());
     }
 
     public static boolean isName(String name) {

@@ -14,8 +14,8 @@ public record ClientExpiry(long transactionalIdMs, long consumerGroupMs, long se
     private static final long REQUESTED_FOR_OFFSETS_MS = 7 * 86_400_000L;
 
     /** What applied before an operator could choose. */
-    public static final ClientExpiry DEFAULT =
-            new ClientExpiry(TransactionStep.ID_EXPIRY_MS, REQUESTED_FOR_OFFSETS_MS, 0, 0);
+    public static final ClientExpiry DEFAULT = new ClientExpiry(
+            TransactionStep.ID_EXPIRY_MS, REQUESTED_FOR_OFFSETS_MS, /* sessionMs= */ 0, /* subscriptionMs= */ 0);
 
     /** Returns the expiry of session state whose client requests the given one. */
     public long granted(boolean isConsumerGroup, long requestedMs) {

@@ -69,7 +69,8 @@ public final class HourlyUsage {
 
         UsagePage.Row row(long hour, GroupCounts group) {
             var counts = new UsagePage.Counts(published, publishedBytes, delivered, deliveredBytes, acked);
-            return new UsagePage.Row(hour, group.tenantId, queueId, group.name + "/" + name, counts, 0);
+            return new UsagePage.Row(
+                    hour, group.tenantId, queueId, group.name + "/" + name, counts, /* storedBytes= */ 0);
         }
 
         void write(StateWriter out) {

@@ -55,8 +55,17 @@ public record MachineLimits(
         int maxDedupeIdsPerTenant,
         ClientExpiry expiry)
         implements Payload {
-    public static final MachineLimits DEFAULT =
-            new MachineLimits(10_000, 7 * 86_400_000L, 10_000, 65_536, 131_072, 64, 16 << 20, 1_000, 10_000, 1_000_000);
+    public static final MachineLimits DEFAULT = new MachineLimits(
+            /* maxProducersPerGroup= */ 10_000,
+            /* producerExpiryMs= */ 7 * 86_400_000L,
+            /* maxConsumersPerQueue= */ 10_000,
+            /* maxUnsettledRunsPerQueue= */ 65_536,
+            /* maxUnsettledRunsPerTenant= */ 131_072,
+            /* maxRejectedRangesPerProducer= */ 64,
+            /* maxProducerBytesPerTenant= */ 16 << 20,
+            /* tickWorkCount= */ 1_000,
+            /* maxSubscriptionsPerTenant= */ 10_000,
+            /* maxDedupeIdsPerTenant= */ 1_000_000);
 
     /** With the default expiry. */
     public MachineLimits(

@@ -67,9 +67,9 @@ public record QueueDefinition(
                 name,
                 options,
                 new Ttl(QueueSurvey.lifeMs(options), Ttl.UNCHANGED),
-                false,
-                false,
-                false,
+                /* orderedLate= */ false,
+                /* createdSinceFormat4= */ false,
+                /* mayOmitKeys= */ false,
                 QueueRole.initial(name));
     }
 

@@ -260,7 +260,7 @@ public final class Exchanges {
     }
 
     public TenantCounts counts() {
-        return new TenantCounts(0, 0, declared.size(), bindings.size());
+        return new TenantCounts(/* subscriptions= */ 0, /* localQueues= */ 0, declared.size(), bindings.size());
     }
 
     /** Removes the bindings to a queue, and then each auto-delete exchange that has lost its last binding. */

@@ -83,7 +83,13 @@ final class DeclareCommands {
             boolean temporary = declare.action() == DeclareAction.DELETE || queue == null || isTemporary(queue);
             context.emit(
                     ClientKey.of(command),
-                    new ShardEvent.Declared(command.sender(), false, temporary, recordedCount, 0, LocalQueueSpec.NONE));
+                    new ShardEvent.Declared(
+                            command.sender(),
+                            /* created= */ false,
+                            temporary,
+                            recordedCount,
+                            /* consumers= */ 0,
+                            LocalQueueSpec.NONE));
         } else if (queue == null && shouldCreate(declare)) {
             create(command, declare, declare.spec().exclusive() ? sessionStates.idOf(sessionState) : 0);
         } else if (queue != null && isExpiry(command, declare)) {
@@ -199,7 +205,11 @@ final class DeclareCommands {
                     "another queue has the hash of " + declare.name() + ": choose another name");
         } else {
             QueueDefinition definition = new QueueDefinition(
-                    0, queueId, 0, declare.name(), declare.spec().options());
+                    /* controlIndex= */ 0,
+                    queueId,
+                    /* deadLetterQueueId= */ 0,
+                    declare.name(),
+                    declare.spec().options());
             queues.define(definition, none -> {}, releases);
             temporaryQueues.add(definition, declare.spec(), ownerId);
             respond(command, Objects.requireNonNull(queues.find(queueId)), true);
@@ -351,9 +361,9 @@ final class DeclareCommands {
         LocalQueueSpec spec = temporaryQueues.specOf(queue.definition().queueId());
         if (spec == null) {
             spec = new LocalQueueSpec(
-                    false,
-                    false,
-                    0,
+                    /* exclusive= */ false,
+                    /* autoDelete= */ false,
+                    /* idleMs= */ 0,
                     QueueOptions.DEFAULT.with(
                             QueueOption.FORM, queue.definition().form()),
                     "");

@@ -31,9 +31,13 @@ record DefaultDeadLetters(
             return queue.definition().queueId();
         }
         QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.MAX_DELIVERIES, RabbitArguments.NO_DELIVERY_LIMIT);
-        QueueDefinition definition = new QueueDefinition(0, temporaryQueueId(), 0, NAME, options);
+        QueueDefinition definition = new QueueDefinition(
+                /* controlIndex= */ 0, temporaryQueueId(), /* deadLetterQueueId= */ 0, NAME, options);
         queues.define(definition, none -> {}, releases);
-        temporaryQueues.add(definition, new LocalQueueSpec(false, false, 0, options, ""), 0);
+        temporaryQueues.add(
+                definition,
+                new LocalQueueSpec(/* exclusive= */ false, /* autoDelete= */ false, /* idleMs= */ 0, options, ""),
+                0);
         return definition.queueId();
     }
 

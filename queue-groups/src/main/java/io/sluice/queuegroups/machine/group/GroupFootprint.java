@@ -56,7 +56,7 @@ public final class GroupFootprint {
                 ownBytes,
                 group.sessionStates().heapBytes(),
                 queues.outboxes().heapBytes() + group.forwarded().heapBytes(),
-                0,
+                /* unackedBytes= */ 0,
                 group.consumers().shared.heapBytes());
         return transactions == null ? heap : heap.plus(transactions.heap());
     }
@@ -67,12 +67,20 @@ public final class GroupFootprint {
      */
     void recountSoftDeleted() {
         if (queues.softDeleted().isWholeGroup()) {
-            TenantCounts counts = queues.exchanges().counts().plus(new TenantCounts(0, temporaryQueues.size(), 0, 0));
+            TenantCounts counts = queues.exchanges()
+                    .counts()
+                    .plus(new TenantCounts(
+                            /* subscriptions= */ 0, temporaryQueues.size(), /* exchanges= */ 0, /* bindings= */ 0));
             queues.softDeleted()
                     .recountGroup(
                             group.deleted()
                                     ? SoftDeletedUsage.NONE
-                                    : new SoftDeletedUsage(0, heap().totalBytes(), 0, 0, counts));
+                                    : new SoftDeletedUsage(
+                                            /* storageBytes= */ 0,
+                                            heap().totalBytes(),
+                                            /* unsettledRuns= */ 0,
+                                            /* lanes= */ 0,
+                                            counts));
         }
         if (!group.isReleasing()) {
             queues.softDeleted().clearErasedBytes();

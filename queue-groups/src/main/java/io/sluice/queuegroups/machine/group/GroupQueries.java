@@ -191,7 +191,8 @@ public final class GroupQueries {
     public PolicyPage homePolicies(PolicyPage.Query query) {
         GroupMachine group = groups.find(query.groupId());
         return group == null || group.deleted() && !group.isSoftDeleted()
-                ? new PolicyPage(false, 0, 0, new RoutingPage(List.of()))
+                ? new PolicyPage(
+                        /* found= */ false, /* lastId= */ 0, /* firstReachingId= */ 0, new RoutingPage(List.of()))
                 : group.queues().exchanges().policies().page(query);
     }
 
@@ -219,7 +220,14 @@ public final class GroupQueries {
     public SubscriptionSurvey subscriptionSurvey(SubscriptionSurvey.Query query, long nowMs) {
         GroupMachine group = groups.find(query.groupId());
         if (group != null && group.quarantinedIndex() != 0) {
-            return new SubscriptionSurvey(List.of(), "the group is quarantined", 0, 0, 0, 0, 0);
+            return new SubscriptionSurvey(
+                    List.of(),
+                    "the group is quarantined",
+                    /* messages= */ 0,
+                    /* bytes= */ 0,
+                    /* heapBytes= */ 0,
+                    /* runs= */ 0,
+                    /* nextId= */ 0);
         }
         Queue queue = group == null ? null : group.queues().find(query.queueId());
         NamedSubscriptions topic = queue == null ? null : queue.namedSubscriptions();
@@ -230,7 +238,13 @@ public final class GroupQueries {
     public MatchSurvey matchSurvey(MatchSurvey.Query query) {
         GroupMachine group = groups.find(query.groupId());
         if (group != null && group.quarantinedIndex() != 0) {
-            return new MatchSurvey(List.of(), "its group is quarantined: ask the operator", 0, false, 0, 0);
+            return new MatchSurvey(
+                    List.of(),
+                    "its group is quarantined: ask the operator",
+                    /* unread= */ 0,
+                    /* scans= */ false,
+                    /* copiedRuns= */ 0,
+                    /* copiedBytes= */ 0);
         }
         Queue queue = group == null ? null : group.queues().find(query.queueId());
         NamedSubscriptions topic = queue == null ? null : queue.namedSubscriptions();

@@ -125,7 +125,8 @@ public final class Groups {
     /** Creates the context for a new group, and the tenant's ledger if it is missing. */
     public GroupContext createContext(long tenantId, long groupId) {
         TenantLedger ledger = ledgers.getOrCreate(tenantId);
-        return new GroupContext(tenantId, groupId, ledger, shardContext, groups, new IdleClock(shardContext), 0);
+        return new GroupContext(
+                tenantId, groupId, ledger, shardContext, groups, new IdleClock(shardContext), /* partition= */ 0);
     }
 
     /** Adds a group. It is not scheduled for ticks or forwarding until {@link #changed} is called for it. */

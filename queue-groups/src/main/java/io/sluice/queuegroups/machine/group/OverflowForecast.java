@@ -88,7 +88,11 @@ final class OverflowForecast {
     /** Returns the messages that overflow would dead-letter. They are those that the queue would otherwise drop. */
     private MessageLoad deadLettered(Queue queue, QueueDefinition limits, MessageLoad arriving) {
         QueueDefinition dropping = new QueueDefinition(
-                0, 0, 0, limits.name(), limits.options().with(QueueOption.OVERFLOW, OverflowPolicy.DROP_OLDEST));
+                /* controlIndex= */ 0,
+                /* queueId= */ 0,
+                /* deadLetterQueueId= */ 0,
+                limits.name(),
+                limits.options().with(QueueOption.OVERFLOW, OverflowPolicy.DROP_OLDEST));
         return ofAverageSize(queue, overflowing(queue, dropping, arriving), arriving);
     }
 

@@ -76,7 +76,7 @@ final class ProducerPages {
     private static StreamProducers.Row row(
             TransactionStep.Writer writer, @Nullable ProducerBatchHistory history, long firstOffset) {
         return history == null
-                ? new StreamProducers.Row(writer, -1, -1, firstOffset)
+                ? new StreamProducers.Row(writer, /* lastSequence= */ -1, /* lastMs= */ -1, firstOffset)
                 : new StreamProducers.Row(
                         writer, Stamp.next(history.nextSequence(), -1), history.lastUsedMs(), firstOffset);
     }

@@ -373,8 +373,8 @@ final class Producers implements IdleProducers {
 
     private String limitMessage() {
         String limit = isTenantAtLimit()
-                ? "the tenant's producers have reached their limit of " + context.limits().maxProducerBytesPerTenant()
-                        + " bytes (groups.maxProducerBytesPerTenant)"
+                ? "the tenant's producers have reached their limit of "
+                        + context.limits().maxProducerBytesPerTenant() + " bytes (groups.maxProducerBytesPerTenant)"
                 : "the queue group has reached its limit of " + byName.size()
                         + " producers (groups.maxProducersPerGroup)";
         return limit + " and all of them are open: close some";

@@ -67,7 +67,7 @@ final class PublishCommands {
      */
     record Part(@Nullable Queue queue, int count, List<NewRun> newRuns, boolean fenced, boolean defers) {
         Part(@Nullable Queue queue, int count, List<NewRun> newRuns) {
-            this(queue, count, newRuns, false, false);
+            this(queue, count, newRuns, /* fenced= */ false, /* defers= */ false);
         }
     }
 
@@ -177,7 +177,7 @@ final class PublishCommands {
         checkSequences(sequence, sequence);
         Producer producer = validateProducer(client, command.type(), publish.epoch(), sequence, sequence);
         if (producer != null && sequence <= producer.lastSequence()) {
-            resendOutcomes(client, producer, sequence, sequence, 0);
+            resendOutcomes(client, producer, sequence, sequence, /* firstOffset= */ 0);
         } else if (producer != null) {
             PublishOutcomes outcomes = new PublishOutcomes(context, producers, client, producer, sequence);
             transaction.accept(outcomes);
@@ -195,7 +195,7 @@ final class PublishCommands {
         Producer producer = validateProducer(client, command.type(), skip.epoch(), first, last);
         if (producer != null) {
             long lastDuplicate = Math.min(last, producer.lastSequence());
-            resendOutcomes(client, producer, first, lastDuplicate, 0);
+            resendOutcomes(client, producer, first, lastDuplicate, /* firstOffset= */ 0);
             if (lastDuplicate < last) {
                 long from = Math.max(first, lastDuplicate + 1);
                 PublishOutcomes outcomes = new PublishOutcomes(context, producers, client, producer, from);
@@ -266,7 +266,7 @@ final class PublishCommands {
             }
             long from = Math.max(next, range.first());
             long to = Math.min(last, range.last());
-            confirmAgain(client, producer, next, from - 1, 0);
+            confirmAgain(client, producer, next, from - 1, /* firstOffset= */ 0);
             sendRejection(client, from, to, range.code(), RefusalCause.REJECTED_BEFORE.text());
             next = to + 1;
         }

@@ -47,7 +47,7 @@ record PublishIntake(GroupContext context, Queues queues) {
                 removed = rest.stream().mapToInt(Part::count).sum() - count;
                 rest.clear();
                 if (count > 0) {
-                    parts.add(new Part(queue, count, allowed, false, defers));
+                    parts.add(new Part(queue, count, allowed, /* fenced= */ false, defers));
                 }
             }
         }

@@ -133,7 +133,8 @@ final class PullCommands {
 
     /** Acks the message, and returns whether that was possible. See {@link #canAck}. */
     boolean ack(Ack ack) {
-        return settle(new Settlement(ack.queueId(), ack.subscriptionId(), ack.tag(), ack.position(), Action.ACK, 0));
+        return settle(new Settlement(
+                ack.queueId(), ack.subscriptionId(), ack.tag(), ack.position(), Action.ACK, /* delayMs= */ 0));
     }
 
     private static @Nullable Pulls pulls(@Nullable Queue queue, long subscriptionId) {

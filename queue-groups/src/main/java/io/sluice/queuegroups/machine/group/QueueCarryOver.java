@@ -237,12 +237,13 @@ record QueueCarryOver(
      * binding is refused, since it would have been deleted with that exchange.
      */
     private void restoreRouting(RoutingChange change, String queue) {
-        RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), TenantCounts.NONE, false, false);
+        RoutingRules rules = new RoutingRules(
+                queues.exchanges(), context.ledger(), TenantCounts.NONE, /* overLimit= */ false, /* byClient= */ false);
         if (change instanceof RoutingChange.Bind bind) {
             BindingSpec old = bind.binding();
             String destination = MappedNames.queue(old.destination()).equals(queue) ? old.destination() : queue;
             rules.apply(new RoutingChange.Bind(
-                    new BindingSpec(old.source(), destination, false, old.key(), old.arguments())));
+                    new BindingSpec(old.source(), destination, /* toExchange= */ false, old.key(), old.arguments())));
         } else if (change instanceof RoutingChange.DeclareExchange declare && rules.apply(declare) == null) {
             queues.delays().onExchangeDeclared(declare.exchange().name(), releases);
         }
@@ -302,8 +303,12 @@ record QueueCarryOver(
                 .withoutPolicy(temporary.definition())
                 .options()
                 .with(QueueOption.ALIAS, "");
-        QueueDefinition definition =
-                new QueueDefinition(0, LocalQueueIds.of(context.groupId(), newName), 0, newName, options);
+        QueueDefinition definition = new QueueDefinition(
+                /* controlIndex= */ 0,
+                LocalQueueIds.of(context.groupId(), newName),
+                /* deadLetterQueueId= */ 0,
+                newName,
+                options);
         if (context.shard().has(FormatFeature.QUEUE_ROLES)) {
             definition = definition.withRole(
                     QueueRole.replaced(temporary.definition().clientName()));
@@ -312,7 +317,10 @@ record QueueCarryOver(
         changeId(temporary, definition.queueId());
         queues.indexByName(temporary, newName);
         queues.define(definition, none -> {}, releases);
-        temporaryQueues.add(definition, new LocalQueueSpec(false, false, RENAMED_IDLE_MS, options, ""), 0);
+        temporaryQueues.add(
+                definition,
+                new LocalQueueSpec(/* exclusive= */ false, /* autoDelete= */ false, RENAMED_IDLE_MS, options, ""),
+                0);
     }
 
     private String freeName(String name) {

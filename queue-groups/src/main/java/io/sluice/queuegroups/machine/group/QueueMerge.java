@@ -45,14 +45,15 @@ record QueueMerge(GroupContext context, Queues queues) {
         List<RoutingChange> changes = queues.exchanges().changesThatBind(sourceId);
         // The originals are removed last, so that auto-delete exchanges stay. They must not count towards the limit.
         TenantCounts originals = context.shard().has(FormatFeature.MOVED_BINDINGS)
-                ? new TenantCounts(0, 0, 0, -changes.size())
+                ? new TenantCounts(/* subscriptions= */ 0, /* localQueues= */ 0, /* exchanges= */ 0, -changes.size())
                 : TenantCounts.NONE;
-        RoutingRules rules = new RoutingRules(queues.exchanges(), context.ledger(), originals, false, false);
+        RoutingRules rules = new RoutingRules(
+                queues.exchanges(), context.ledger(), originals, /* overLimit= */ false, /* byClient= */ false);
         for (RoutingChange change : changes) {
             if (change instanceof RoutingChange.Bind bind) {
                 BindingSpec old = bind.binding();
-                rules.apply(
-                        new RoutingChange.Bind(new BindingSpec(old.source(), name, false, old.key(), old.arguments())));
+                rules.apply(new RoutingChange.Bind(
+                        new BindingSpec(old.source(), name, /* toExchange= */ false, old.key(), old.arguments())));
             }
         }
         queues.exchanges().unbindQueue(sourceId);

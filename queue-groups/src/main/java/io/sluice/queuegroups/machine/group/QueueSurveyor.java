@@ -90,17 +90,31 @@ public final class QueueSurveyor {
                     .map(each -> group.queues().findEvenIfDeleted(each.queueId()))
                     .mapToLong(queue -> queue == null ? 0 : queue.interleavedRuns())
                     .sum();
-            return new QueueSurvey(List.of(), 0, 0, runs, false);
+            return new QueueSurvey(List.of(), /* nextId= */ 0, /* groupHeapBytes= */ 0, runs, /* quarantined= */ false);
         }
         if (query.subject() == QueueSurvey.Subject.OWN_TTL) {
-            return new QueueSurvey(List.of(), 0, 0, new QueueSurveyor(group, query, nowMs).countOwnTtl(query), false);
+            return new QueueSurvey(
+                    List.of(),
+                    /* nextId= */ 0,
+                    /* groupHeapBytes= */ 0,
+                    new QueueSurveyor(group, query, nowMs).countOwnTtl(query),
+                    /* quarantined= */ false);
         }
         if (query.subject() != QueueSurvey.Subject.QUEUES && query.subject() != QueueSurvey.Subject.MERGE_SOURCES) {
-            return new QueueSurvey(List.of(), 0, 0, new UnroutedMessages(group, group.queues()).count(query), false);
+            return new QueueSurvey(
+                    List.of(),
+                    /* nextId= */ 0,
+                    /* groupHeapBytes= */ 0,
+                    new UnroutedMessages(group, group.queues()).count(query),
+                    /* quarantined= */ false);
         }
         return query.presenceId() != 0
                 ? new QueueSurvey(
-                        List.of(), 0, 0, group.sessionStates().queries().messagesOf(query.presenceId()), false)
+                        List.of(),
+                        /* nextId= */ 0,
+                        /* groupHeapBytes= */ 0,
+                        group.sessionStates().queries().messagesOf(query.presenceId()),
+                        /* quarantined= */ false)
                 : new QueueSurveyor(group, query, nowMs).page(query);
     }
 
@@ -135,7 +149,7 @@ public final class QueueSurveyor {
                 rows,
                 wanted.hasNext() ? lastId : 0,
                 group.footprint().heap().totalBytes(),
-                0,
+                /* messages= */ 0,
                 group.quarantinedIndex() != 0);
     }
 
@@ -187,7 +201,8 @@ public final class QueueSurveyor {
      * {@link QueueSurvey.Proposed#renamed}.
      */
     private QueueDefinition proposal(QueueDefinition current, QueueOptions own, QueueSurvey.Subject subject) {
-        QueueDefinition proposed = new QueueDefinition(0, current.queueId(), 0, current.name(), own);
+        QueueDefinition proposed = new QueueDefinition(
+                /* controlIndex= */ 0, current.queueId(), /* deadLetterQueueId= */ 0, current.name(), own);
         if (subject == QueueSurvey.Subject.MERGE_SOURCES) {
             return proposed.withRole(QueueRole.mergeSource(current.clientName()));
         }
@@ -224,7 +239,12 @@ public final class QueueSurveyor {
         QueueOptions own = proposed.options();
         boolean undeletes = queues.softDeleted().isFrozen(current.queueId());
         PolicySpec policy = queues.policies().choose(proposed, this::choose, policyChange);
-        QueueDefinition next = new QueueDefinition(0, 0, 0, current.name(), policy == null ? own : policy.over(own))
+        QueueDefinition next = new QueueDefinition(
+                        /* controlIndex= */ 0,
+                        /* queueId= */ 0,
+                        /* deadLetterQueueId= */ 0,
+                        current.name(),
+                        policy == null ? own : policy.over(own))
                 .succeeding(current, group.context().shard())
                 .withCreatedSinceFormat4(current.createdSinceFormat4());
         long expiring = expiringUnder(next, queue, storedCount, arriving.messages());

@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShardTransaction {
 
     /** A neutral definition for scanning outgoing messages. The target queue reads their fields when they arrive. */
-    private static final QueueDefinition OUTGOING = new QueueDefinition(0, 0, 0, "", QueueOptions.DEFAULT);
+    private static final QueueDefinition OUTGOING = new QueueDefinition(
+            /* controlIndex= */ 0, /* queueId= */ 0, /* deadLetterQueueId= */ 0, "", QueueOptions.DEFAULT);
 
     private final GroupMachine producerGroup;
     private final CommandReader command;

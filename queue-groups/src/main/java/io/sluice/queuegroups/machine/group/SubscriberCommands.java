@@ -184,7 +184,8 @@ final class SubscriberCommands {
     private void requeueUnsent(Subscriber subscriber, long firstTag) {
         long lastTag = subscriber.state().lastTag();
         if (firstTag > 0 && firstTag <= lastTag) {
-            Settlement unsent = new Settlement(Outcome.RELEASE, ReturnReason.UNSENT, 0, firstTag, lastTag);
+            Settlement unsent =
+                    new Settlement(Outcome.RELEASE, ReturnReason.UNSENT, /* delayMs= */ 0, firstTag, lastTag);
             consumers.subscription(subscriber).settle(subscriber, unsent);
         }
     }

@@ -142,7 +142,14 @@ final class TemporaryQueues {
      * @param ownerId the id of the session state that owns an exclusive queue; otherwise 0
      */
     void add(QueueDefinition queue, LocalQueueSpec spec, long ownerId) {
-        add(new Rule(queue.queueId(), queue.name(), spec, ownerId, false, idleEndMs(queue.queueId(), spec), 0));
+        add(new Rule(
+                queue.queueId(),
+                queue.name(),
+                spec,
+                ownerId,
+                /* inUse= */ false,
+                idleEndMs(queue.queueId(), spec),
+                /* lostUntilMs= */ 0));
     }
 
     private void add(Rule rule) {
@@ -229,7 +236,9 @@ final class TemporaryQueues {
         if (rule != null && rule.inUse && rule.ownerId == 0 && context.shard().has(FormatFeature.IDLE_CLOCK)) {
             long untilMs = context.idleClock().nowMs() + graceMs + REMOVAL_MS;
             untilMs = awaitsClients() ? Math.max(untilMs, rule.lostUntilMs) : untilMs;
-            rules.put(queueId, new Rule(queueId, rule.name, rule.spec, 0, true, rule.endMs, untilMs));
+            rules.put(
+                    queueId,
+                    new Rule(queueId, rule.name, rule.spec, /* ownerId= */ 0, /* inUse= */ true, rule.endMs, untilMs));
         }
     }
 

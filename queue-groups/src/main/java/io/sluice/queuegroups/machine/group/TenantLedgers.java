@@ -104,7 +104,17 @@ public final class TenantLedgers {
 
     public TenantUsage usage(long tenantId) {
         TenantLedger ledger = tenants.get(tenantId);
-        return ledger == null ? new TenantUsage(tenantId, 0, 0, 0, 0, 0, 0, 0) : ledger.usage();
+        return ledger == null
+                ? new TenantUsage(
+                        tenantId,
+                        /* storageBytes= */ 0,
+                        /* unacked= */ 0,
+                        /* producerBytes= */ 0,
+                        /* unsettledRuns= */ 0,
+                        /* subscriptions= */ 0,
+                        /* dedupeIds= */ 0,
+                        /* lanes= */ 0)
+                : ledger.usage();
     }
 
     public UnthrottledGrowth unthrottledGrowth(long tenantId) {

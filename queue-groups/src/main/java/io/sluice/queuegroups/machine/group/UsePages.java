@@ -74,7 +74,7 @@ record UsePages(GroupMachine group, long nowMs) {
         UsePage queues = change != null && change.feature() == FormatFeature.POLICIES
                 ? ofPolicy(query.afterId(), change, found.queueIds())
                 : queuesAfter(query.afterId(), id -> next(found.queueIds(), id), MAX_ROWS, this::rowOfRoutedQueue);
-        UsePage.Row own = new UsePage.Row("", 0, 0, found.idleMs());
+        UsePage.Row own = new UsePage.Row("", /* streamId= */ 0, /* consumers= */ 0, found.idleMs());
         return new UsePage(Stream.concat(Stream.of(own), queues.rows().stream()).toList(), queues.nextId());
     }
 
@@ -101,7 +101,8 @@ record UsePages(GroupMachine group, long nowMs) {
                     && losesDeadLetters(source, search, query.queueId());
             return loses ? rowOfRoutedQueue(queue) : null;
         });
-        UsePage.Row own = new UsePage.Row("", 0, 0, search.isIncomplete() ? UsePage.UNKNOWN : UsePage.UNUSED);
+        UsePage.Row own = new UsePage.Row(
+                "", /* streamId= */ 0, /* consumers= */ 0, search.isIncomplete() ? UsePage.UNKNOWN : UsePage.UNUSED);
         return new UsePage(
                 Stream.concat(Stream.of(own), sources.rows().stream()).toList(), sources.nextId());
     }

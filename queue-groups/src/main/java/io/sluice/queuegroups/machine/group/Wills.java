@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Wills(GroupContext context, Queues queues) {
     /** A neutral definition for scanning a will. The target queue reads the will's fields when it arrives. */
-    private static final QueueDefinition NEUTRAL = new QueueDefinition(0, 0, 0, "", QueueOptions.DEFAULT);
+    private static final QueueDefinition NEUTRAL = new QueueDefinition(
+            /* controlIndex= */ 0, /* queueId= */ 0, /* deadLetterQueueId= */ 0, "", QueueOptions.DEFAULT);
 
     /** Returns the will that a claim carries, or null if it has none. The will is not pinned yet. */
     @Nullable

@@ -338,20 +338,20 @@ public final class Moves implements MoveQueries {
         }
         int bytes = command.payloadEnd() - area.position();
         Run copied = new Run(
-                0,
+                /* position= */ 0,
                 shardContext.index(),
                 firstOrdinal,
                 area.count(),
                 bytes,
                 Run.NEVER,
-                0,
+                /* publishedMs= */ 0,
                 Run.VERSION_1,
-                0,
-                0,
-                0,
-                0,
+                /* key= */ 0,
+                /* inactiveKey= */ 0,
+                /* lane= */ 0,
+                /* priorityLane= */ 0,
                 null,
-                0);
+                /* overheadEach= */ 0);
         return receive(
                 command, moveId, ended, incoming -> incoming.addMessages(imported.from(), imported.ranges(), copied));
     }
@@ -393,7 +393,8 @@ public final class Moves implements MoveQueries {
         if (groups.find(groupId) != null) {
             return movedAway.contains(groupId)
                     ? new Refusal(
-                            ErrorCode.UNAVAILABLE, "this shard is still releasing the storage from the queue group's last move; retry")
+                            ErrorCode.UNAVAILABLE,
+                            "this shard is still releasing the storage" + " from the queue group's last move; retry")
                     : new Refusal(ErrorCode.ALREADY_EXISTS, "the queue group is already in this shard");
         }
         if (existing != null) {

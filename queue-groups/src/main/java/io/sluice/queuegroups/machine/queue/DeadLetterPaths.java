@@ -33,7 +33,14 @@ public final class DeadLetterPaths implements DeadLetters {
     public void addToExchangeOutbox(QueueDefinition from, Run run, DeadLetterReason reason) {
         queues.outboxes()
                 .addDeadLetters(
-                        from, run.withOrigin(new DeadLetterOrigin(from.queueId(), 0, reason, 0, 0, context.nowMs())));
+                        from,
+                        run.withOrigin(new DeadLetterOrigin(
+                                from.queueId(),
+                                /* subscriptionId= */ 0,
+                                reason,
+                                /* deliveries= */ 0,
+                                /* failures= */ 0,
+                                context.nowMs())));
     }
 
     /** Returns 0 also if the queue is soft-deleted or is no work queue. */

@@ -54,7 +54,12 @@ public final class DelayQueues implements Exchanges.DelayStore {
             String name = DelayHeader.queueOf(exchange);
             QueueOptions options = QueueOptions.DEFAULT.with(QueueOption.DEAD_LETTER_EXCHANGE, exchange);
             queues.define(
-                    new QueueDefinition(0, LocalQueueIds.of(context.groupId(), name), 0, name, options),
+                    new QueueDefinition(
+                            /* controlIndex= */ 0,
+                            LocalQueueIds.of(context.groupId(), name),
+                            /* deadLetterQueueId= */ 0,
+                            name,
+                            options),
                     none -> {},
                     releases);
         }

@@ -356,7 +356,7 @@ public final class Outboxes {
      */
     private Outbox open(OutboxId id, RunDeque runs, long inheritedCount, @Nullable DeadLetterRoute route) {
         long first = Math.max(freePosition, Math.min(context.nowMs(), MAX_TIME_MS) * POSITIONS_PER_MS);
-        Outbox outbox = new Outbox(id, first, first + inheritedCount, 0, runs, route);
+        Outbox outbox = new Outbox(id, first, first + inheritedCount, /* closedUntilMs= */ 0, runs, route);
         freePosition = first + runs.messages();
         outboxes.put(id.toQueueId(), outbox);
         context.emit(NODE, new Effect.OutboxOpened(id));
@@ -449,7 +449,7 @@ public final class Outboxes {
                 oldestMs,
                 outbox.route,
                 origins,
-                0,
+                /* refusableCount= */ 0,
                 "");
     }
 

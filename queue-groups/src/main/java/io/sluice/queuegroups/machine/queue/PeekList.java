@@ -78,7 +78,15 @@ final class PeekList {
                 Run run = row.run();
                 long expiryMs = run.expiryMs() == Run.NEVER ? 0 : run.expiryMs();
                 found.add(new StoredMessage(
-                        number + 1, run.index(), run.ordinal(), run.bytes(), 0, 0, run.publishedMs(), expiryMs, null));
+                        number + 1,
+                        run.index(),
+                        run.ordinal(),
+                        run.bytes(),
+                        /* deliveries= */ 0,
+                        /* failures= */ 0,
+                        run.publishedMs(),
+                        expiryMs,
+                        null));
             }
         }
         return found;

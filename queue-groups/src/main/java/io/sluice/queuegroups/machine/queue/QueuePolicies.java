@@ -93,7 +93,8 @@ public final class QueuePolicies {
      * it.
      */
     public boolean chargeAndCheckIdleTime(String name, QueueOptions own) {
-        PolicySpec policy = chooseAndCharge(new QueueDefinition(0, 0, 0, name, own));
+        PolicySpec policy = chooseAndCharge(
+                new QueueDefinition(/* controlIndex= */ 0, /* queueId= */ 0, /* deadLetterQueueId= */ 0, name, own));
         return policy != null && policy.idleMs() > 0;
     }
 

@@ -56,7 +56,14 @@ public final class RoomClaims {
             long lapseMs,
             long unheardMs) {
         Claim(ForwardCommand forward, long position, long endPosition, RoomNeed need) {
-            this(forward.queueId(), forward.fromGroupId(), position, endPosition, need, 0, 0);
+            this(
+                    forward.queueId(),
+                    forward.fromGroupId(),
+                    position,
+                    endPosition,
+                    need,
+                    /* lapseMs= */ 0,
+                    /* unheardMs= */ 0);
         }
 
         boolean isOf(long otherInboxId, long otherGroupId) {

@@ -188,7 +188,11 @@ public final class SoftDeletedQueues {
                         queue.heap().totalBytes() + deferred.heapBytes(queueId) + routingBytes,
                         sums.unsettledRuns(),
                         sums.laneCount(),
-                        new TenantCounts(sums.topicSubscriptions(), 0, 0, 0)));
+                        new TenantCounts(
+                                sums.topicSubscriptions(),
+                                /* localQueues= */ 0,
+                                /* exchanges= */ 0,
+                                /* bindings= */ 0)));
     }
 
     private long storedBytes(Queue queue) {

@@ -27,15 +27,22 @@ public record StateHeap(
     }
 
     public static StateHeap ofBacklog(long bytes) {
-        return new StateHeap(0, 0, bytes, 0, 0);
+        return new StateHeap(
+                /* queueBytes= */ 0, /* subscriptionBytes= */ 0, bytes, /* unackedBytes= */ 0, /* consumerBytes= */ 0);
     }
 
     public static StateHeap ofQueues(long bytes) {
-        return new StateHeap(bytes, 0, 0, 0, 0);
+        return new StateHeap(
+                bytes,
+                /* subscriptionBytes= */ 0,
+                /* backlogBytes= */ 0,
+                /* unackedBytes= */ 0,
+                /* consumerBytes= */ 0);
     }
 
     public static StateHeap ofSubscriptions(long bytes) {
-        return new StateHeap(0, bytes, 0, 0, 0);
+        return new StateHeap(
+                /* queueBytes= */ 0, bytes, /* backlogBytes= */ 0, /* unackedBytes= */ 0, /* consumerBytes= */ 0);
     }
 
     public StateHeap plus(StateHeap other) {

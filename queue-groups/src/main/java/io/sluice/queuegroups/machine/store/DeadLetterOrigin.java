@@ -29,7 +29,7 @@ public record DeadLetterOrigin(
 
     public DeadLetterOrigin(
             long queueId, long subscriptionId, DeadLetterReason reason, int deliveries, int failures, long atMs) {
-        this(queueId, subscriptionId, reason, deliveries, failures, atMs, 0);
+        this(queueId, subscriptionId, reason, deliveries, failures, atMs, /* firstPulledMs= */ 0);
     }
 
     DeadLetterOrigin withQueueId(long id) {

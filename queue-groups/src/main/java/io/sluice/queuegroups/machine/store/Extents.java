@@ -19,7 +19,21 @@ public final class Extents {
     private Extents() {}
 
     public static Run extent(long index, int ordinal, int count, long bytes) {
-        return new Run(0, index, ordinal, count, bytes, Run.NEVER, 0, Run.VERSION_1, 0, 0, 0, 0, null, 0);
+        return new Run(
+                /* position= */ 0,
+                index,
+                ordinal,
+                count,
+                bytes,
+                Run.NEVER,
+                /* publishedMs= */ 0,
+                Run.VERSION_1,
+                /* key= */ 0,
+                /* inactiveKey= */ 0,
+                /* lane= */ 0,
+                /* priorityLane= */ 0,
+                null,
+                /* overheadEach= */ 0);
     }
 
     /** Returns the extents of these runs or extents. Messages that are adjacent in the log share one extent. */

@@ -67,7 +67,7 @@ public final class OffsetRanges {
             List<DropCommand.Kept> kept = parts(runs, FIRST_GAP).stream()
                     .map(run -> new DropCommand.Kept(run.position(), run.count(), Math.toIntExact(run.bytes())))
                     .toList();
-            ListEdits.remove(list, new DropCommand(0, NO_ROUND, start, end, kept, null), cursors);
+            ListEdits.remove(list, new DropCommand(/* queueId= */ 0, NO_ROUND, start, end, kept, null), cursors);
         }
         int done = 0;
         while (done < boundaries.size() && boundaries.getLong(done + 1) <= end) {

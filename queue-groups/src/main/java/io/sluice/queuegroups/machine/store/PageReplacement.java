@@ -66,7 +66,7 @@ public final class PageReplacement {
         if (!before.isEmpty()) {
             result.add(Chunk.seal(before));
         }
-        result.add(new PagedRuns(stored, 0, sums, within.get(0), Extents.of(within)).pinAndEncode());
+        result.add(new PagedRuns(stored, /* firstPart= */ 0, sums, within.get(0), Extents.of(within)).pinAndEncode());
         if (!after.isEmpty()) {
             result.add(Chunk.seal(after));
         }

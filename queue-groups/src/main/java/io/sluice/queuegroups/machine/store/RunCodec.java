@@ -44,7 +44,21 @@ public final class RunCodec {
     /** Whether key hashes currently belong to {@link Run#inactiveKey}. */
     private boolean keysInactive;
 
-    private Run previous = new Run(0, 0, 0, 0, 0, Run.NEVER, 0, Run.VERSION_1, 0, 0, 0, 0, null, 0);
+    private Run previous = new Run(
+            /* position= */ 0,
+            /* index= */ 0,
+            /* ordinal= */ 0,
+            /* count= */ 0,
+            /* bytes= */ 0,
+            Run.NEVER,
+            /* publishedMs= */ 0,
+            Run.VERSION_1,
+            /* key= */ 0,
+            /* inactiveKey= */ 0,
+            /* lane= */ 0,
+            /* priorityLane= */ 0,
+            null,
+            /* overheadEach= */ 0);
 
     /** Returns the flags of the fields that must be written for the run. */
     private int fields(Run run, int key) {

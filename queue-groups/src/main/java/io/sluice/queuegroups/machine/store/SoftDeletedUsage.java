@@ -10,7 +10,7 @@ public record SoftDeletedUsage(long storageBytes, long heapBytes, long unsettled
     public static final SoftDeletedUsage NONE = ofBytes(0, 0);
 
     public static SoftDeletedUsage ofBytes(long storageBytes, long heapBytes) {
-        return new SoftDeletedUsage(storageBytes, heapBytes, 0, 0, TenantCounts.NONE);
+        return new SoftDeletedUsage(storageBytes, heapBytes, /* unsettledRuns= */ 0, /* lanes= */ 0, TenantCounts.NONE);
     }
 
     /**

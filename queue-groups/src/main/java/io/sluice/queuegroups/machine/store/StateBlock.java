@@ -57,18 +57,18 @@ final class StateBlock {
             }
             summary = new Chunk(
                     new byte[0],
-                    0,
+                    /* crc= */ 0,
                     count,
                     count,
                     bytes,
-                    0,
+                    /* overheadBytes= */ 0,
                     Run.NEVER,
                     Run.NEVER,
-                    false,
+                    /* hasVersion1= */ false,
                     Math.min(minIndex, maxIndex),
                     maxIndex,
-                    0,
-                    0,
+                    /* startPosition= */ 0,
+                    /* endPosition= */ 0,
                     null);
         }
         return summary;

@@ -78,17 +78,17 @@ public final class StateRow implements Comparable<StateRow> {
                 position,
                 index,
                 ordinal,
-                1,
+                /* count= */ 1,
                 bytes,
                 expiryMs,
                 publishedMs,
                 publishedMs,
                 number + 1,
-                0,
-                0,
+                /* inactiveKey= */ 0,
+                /* lane= */ 0,
                 LaneSource.MEDIUM_LANE,
                 null,
-                0);
+                /* overheadEach= */ 0);
     }
 
     /** Makes the row refer to this message. */

@@ -43,8 +43,17 @@ public record DeliveryAttempts(
         boolean prepaid) {
     public static final DeliveryAttempts NONE =
             new DeliveryAttempts(0, 0, 0, false, false, false, false, 0, false, false);
-    private static final DeliveryAttempts FIRST =
-            new DeliveryAttempts(1, 0, 0, false, false, false, false, 0, false, false);
+    private static final DeliveryAttempts FIRST = new DeliveryAttempts(
+            /* deliveries= */ 1,
+            /* failures= */ 0,
+            /* excused= */ 0,
+            /* suspect= */ false,
+            /* exhausted= */ false,
+            /* awaitsDeadLetter= */ false,
+            /* discarded= */ false,
+            /* pulledMs= */ 0,
+            /* visibility= */ false,
+            /* prepaid= */ false);
 
     /** This and the following constants are flags in a snapshot. */
     private static final int SUSPECT = 1;
@@ -59,7 +68,17 @@ public record DeliveryAttempts(
 
     /** Creates the history of a message that is restored from an archive. */
     public DeliveryAttempts(int deliveries, int failures, int excused) {
-        this(deliveries, failures, excused, false, false, false, false, 0, false, false);
+        this(
+                deliveries,
+                failures,
+                excused,
+                /* suspect= */ false,
+                /* exhausted= */ false,
+                /* awaitsDeadLetter= */ false,
+                /* discarded= */ false,
+                /* pulledMs= */ 0,
+                /* visibility= */ false,
+                /* prepaid= */ false);
     }
 
     /** Returns the failures that are not excused, which {@link #lost} compares with its limit. */
@@ -80,7 +99,7 @@ public record DeliveryAttempts(
                 discarded,
                 seen ? pulledMs : 0,
                 seen && visibility,
-                true);
+                /* prepaid= */ true);
     }
 
     /**
@@ -96,11 +115,11 @@ public record DeliveryAttempts(
                         excused,
                         suspect,
                         exhausted,
-                        false,
+                        /* awaitsDeadLetter= */ false,
                         discarded,
                         pulledMs,
-                        false,
-                        false);
+                        /* visibility= */ false,
+                        /* prepaid= */ false);
     }
 
     /**
@@ -116,11 +135,11 @@ public record DeliveryAttempts(
                 excused,
                 suspect,
                 exhausted,
-                false,
+                /* awaitsDeadLetter= */ false,
                 discarded,
                 firstMs,
                 withVisibility,
-                false);
+                /* prepaid= */ false);
     }
 
     /**
@@ -134,19 +153,28 @@ public record DeliveryAttempts(
                 deliveries,
                 failures + 1,
                 excused,
-                false,
+                /* suspect= */ false,
                 failures + 1 >= max,
-                false,
-                false,
+                /* awaitsDeadLetter= */ false,
+                /* discarded= */ false,
                 pulledMs,
                 visibility,
-                false);
+                /* prepaid= */ false);
     }
 
     /** Marks the attempts as exhausted. */
     DeliveryAttempts asExhausted() {
         return new DeliveryAttempts(
-                deliveries, failures, excused, suspect, true, false, discarded, pulledMs, visibility, false);
+                deliveries,
+                failures,
+                excused,
+                suspect,
+                /* exhausted= */ true,
+                /* awaitsDeadLetter= */ false,
+                discarded,
+                pulledMs,
+                visibility,
+                /* prepaid= */ false);
     }
 
     /**
@@ -160,13 +188,13 @@ public record DeliveryAttempts(
                 deliveries,
                 failures + 1,
                 excused,
-                true,
+                /* suspect= */ true,
                 unexcusedFailures() + 1 >= max,
-                false,
-                false,
+                /* awaitsDeadLetter= */ false,
+                /* discarded= */ false,
                 pulledMs,
                 visibility,
-                false);
+                /* prepaid= */ false);
     }
 
     /**
@@ -175,7 +203,16 @@ public record DeliveryAttempts(
      */
     DeliveryAttempts excusedFailure() {
         return new DeliveryAttempts(
-                deliveries, failures + 1, excused + 1, true, false, false, false, pulledMs, visibility, false);
+                deliveries,
+                failures + 1,
+                excused + 1,
+                /* suspect= */ true,
+                /* exhausted= */ false,
+                /* awaitsDeadLetter= */ false,
+                /* discarded= */ false,
+                pulledMs,
+                visibility,
+                /* prepaid= */ false);
     }
 
     /** Clears the suspect mark, so that the messages may be checked out beside others. */
@@ -184,7 +221,7 @@ public record DeliveryAttempts(
                 deliveries,
                 failures,
                 excused,
-                false,
+                /* suspect= */ false,
                 exhausted,
                 awaitsDeadLetter,
                 discarded,
@@ -203,13 +240,13 @@ public record DeliveryAttempts(
                 deliveries,
                 Math.max(failures + 1, max),
                 excused,
-                false,
-                true,
-                false,
-                true,
+                /* suspect= */ false,
+                /* exhausted= */ true,
+                /* awaitsDeadLetter= */ false,
+                /* discarded= */ true,
                 pulledMs,
                 visibility,
-                false);
+                /* prepaid= */ false);
     }
 
     /**
@@ -222,19 +259,28 @@ public record DeliveryAttempts(
                 awaitsDeadLetter ? failures + 1 : failures,
                 excused,
                 suspect,
-                true,
-                true,
+                /* exhausted= */ true,
+                /* awaitsDeadLetter= */ true,
                 discarded,
                 pulledMs,
                 visibility,
-                false);
+                /* prepaid= */ false);
     }
 
     /** Ends the wait for the dead-letter queue, because that queue was changed or removed. */
     DeliveryAttempts notAwaitingDeadLetter() {
         return awaitsDeadLetter
                 ? new DeliveryAttempts(
-                        deliveries, failures, excused, suspect, true, false, discarded, pulledMs, visibility, false)
+                        deliveries,
+                        failures,
+                        excused,
+                        suspect,
+                        /* exhausted= */ true,
+                        /* awaitsDeadLetter= */ false,
+                        discarded,
+                        pulledMs,
+                        visibility,
+                        /* prepaid= */ false)
                 : this;
     }
 

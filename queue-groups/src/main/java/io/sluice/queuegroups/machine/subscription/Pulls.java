@@ -147,9 +147,9 @@ public final class Pulls {
 
     StateHeap heap() {
         return new StateHeap(
-                0,
+                /* queueBytes= */ 0,
                 HEAP_BYTES,
-                0,
+                /* backlogBytes= */ 0,
                 (long) LEASE_HEAP_BYTES * holder.leaseCount(),
                 (long) REQUEST_HEAP_BYTES * waitingCount());
     }
@@ -176,7 +176,8 @@ public final class Pulls {
             responses.removeContaining(response.firstTag());
             ReturnReason reason = returned.reasonOfCancel();
             subscription.settle(
-                    holder, new Settlement(Outcome.RELEASE, reason, 0, response.firstTag(), response.lastTag()));
+                    holder,
+                    new Settlement(Outcome.RELEASE, reason, /* delayMs= */ 0, response.firstTag(), response.lastTag()));
         }
         respondEmpty(client);
     }
@@ -457,7 +458,8 @@ public final class Pulls {
     /** Requeues all messages that pull receives have checked out, without a failure. */
     public void requeueAll() {
         clearResponses();
-        subscription.settle(holder, new Settlement(Outcome.RELEASE, 0, 1, holder.lastTag()));
+        subscription.settle(
+                holder, new Settlement(Outcome.RELEASE, /* delayMs= */ 0, /* firstTag= */ 1, holder.lastTag()));
     }
 
     /** Drops all messages that pull receives have checked out, for the purge of a work queue. */

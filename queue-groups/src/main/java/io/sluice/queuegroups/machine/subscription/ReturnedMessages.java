@@ -218,7 +218,7 @@ final class ReturnedMessages {
         } else {
             DeliveryAttempts failed =
                     oldest ? lease.attempts().lost(totals.definition().maxDeliveries()) : failedBehindOlder(lease);
-            fail(lease.run(), failed.notSuspect(), 0, false);
+            fail(lease.run(), failed.notSuspect(), /* delayMs= */ 0, /* forcesDeadLetter= */ false);
         }
     }
 

@@ -64,7 +64,7 @@ final class Settlements {
     }
 
     private static Settlement withoutDelay(Settlement tags, Outcome outcome, ReturnReason reason) {
-        return new Settlement(outcome, reason, 0, tags.firstTag(), tags.lastTag());
+        return new Settlement(outcome, reason, /* delayMs= */ 0, tags.firstTag(), tags.lastTag());
     }
 
     /**

@@ -310,7 +310,7 @@ public final class Subscriber {
      * @param endMs when the lease expires; {@link Run#NEVER} for a consumer
      */
     Lease checkOut(Run run, DeliveryAttempts attempts, long endMs) {
-        Lease lease = new Lease(nextTag, run, attempts, endMs, 0);
+        Lease lease = new Lease(nextTag, run, attempts, endMs, /* clientTag= */ 0);
         nextTag += run.count();
         addLease(lease);
         return lease;

@@ -231,7 +231,12 @@ public final class Subscription {
                 + redeliveries.stickyKeys().heapBytes();
         PositionSet positions = totals.trackedPositions();
         long unsettledBytes = runBytes * unsettledRuns() + (positions == null ? 0 : positions.heapBytes());
-        StateHeap own = new StateHeap(0, selectorFilter().listHeapBytes(), 0, unsettledBytes, clientBytes);
+        StateHeap own = new StateHeap(
+                /* queueBytes= */ 0,
+                selectorFilter().listHeapBytes(),
+                /* backlogBytes= */ 0,
+                unsettledBytes,
+                clientBytes);
         return pulls == null ? own : own.plus(pulls.heap());
     }
 
@@ -373,7 +378,9 @@ public final class Subscription {
             pulls.clearResponses();
         }
         purge();
-        leaseHolders().forEach(holder -> consumers.settle(holder, new Settlement(Outcome.ACK, 0, 1, holder.lastTag())));
+        leaseHolders()
+                .forEach(holder -> consumers.settle(
+                        holder, new Settlement(Outcome.ACK, /* delayMs= */ 0, /* firstTag= */ 1, holder.lastTag())));
     }
 
     /**

@@ -141,7 +141,9 @@ public final class SubscriptionConsumers {
     private void remove(Subscriber subscriber, DepartedConsumers.FailedRange failedRange) {
         if (!departed.defer(subscriber, failedRange)) {
             departed.fail(subscriber, failedRange, Long.MAX_VALUE);
-            settle(subscriber, new Settlement(Outcome.RELEASE, 0, 1, subscriber.lastTag()));
+            settle(
+                    subscriber,
+                    new Settlement(Outcome.RELEASE, /* delayMs= */ 0, /* firstTag= */ 1, subscriber.lastTag()));
         }
         subscribers.remove(subscriber.client());
         dispatcher.removeConsumer(subscriber);

@@ -91,8 +91,11 @@ public final class CompactionRound {
                     Math.min(plan.tombstoneEnd(), deferredFrom),
                     hasTombstones,
                     deferredFrom < end || isPartial() && sweptCount > MAX_SWEPT_FOR_ONE * (end - plan.cleanEnd()));
-            return Future.succeededFuture(
-                    new Progress(new DropCommand(queueId, step, 0, 0, List.of(), result), 0, 0, 0));
+            return Future.succeededFuture(new Progress(
+                    new DropCommand(queueId, step, /* start= */ 0, /* end= */ 0, List.of(), result),
+                    /* removedCount= */ 0,
+                    /* readBytes= */ 0,
+                    /* workNs= */ 0));
         }
         Window window = new Window(runs);
         List<StoredMessageReader.Wanted> wanted = runs.stream()

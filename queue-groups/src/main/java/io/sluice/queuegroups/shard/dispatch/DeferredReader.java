@@ -23,12 +23,27 @@ public record DeferredReader(PeekReader peeks) {
         for (Found each : found) {
             Run run = each.message().run();
             // The peek index counts from 1, since 0 ends a peek.
-            stored.add(
-                    new StoredMessage(stored.size() + 1L, run.index(), run.ordinal(), run.bytes(), 0, 0, 0, 0, null));
+            stored.add(new StoredMessage(
+                    stored.size() + 1L,
+                    run.index(),
+                    run.ordinal(),
+                    run.bytes(),
+                    /* deliveries= */ 0,
+                    /* failures= */ 0,
+                    /* publishedMs= */ 0,
+                    /* expiryMs= */ 0,
+                    null));
         }
         int max = query.pageSize();
         Peek peek = new Peek(
-                query.tenantId(), query.groupId(), query.queueId(), Peek.Part.DELAYED, 0, max, true, query.whole());
+                query.tenantId(),
+                query.groupId(),
+                query.queueId(),
+                Peek.Part.DELAYED,
+                /* after= */ 0,
+                max,
+                /* content= */ true,
+                query.whole());
         return peeks.read(peek, stored)
                 .map(page -> new DeferredPage(
                         page.messages().stream()

@@ -26,7 +26,8 @@ final class SelectorScanResponses {
         SelectorScanCommand result = examination.result();
         bySubscription
                 .computeIfAbsent(
-                        new Address(of.tenantId(), of.groupId(), of.queueId(), of.subscriptionId(), 0),
+                        new Address(
+                                of.tenantId(), of.groupId(), of.queueId(), of.subscriptionId(), /* matchCursor= */ 0),
                         any -> new ArrayList<>())
                 .add(result);
         count += 1 + result.matches().size() + result.keys().size();

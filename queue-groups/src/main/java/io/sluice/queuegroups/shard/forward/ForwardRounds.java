@@ -88,7 +88,7 @@ public final class ForwardRounds {
                         shard,
                         id,
                         new QueueId(id.toGroupId(), 0),
-                        0,
+                        /* position= */ 0,
                         refusals,
                         asked -> router.sendOnce(shard, markers.forGroup(id.tenantId(), id.toGroupId()))
                                 .map(1L));

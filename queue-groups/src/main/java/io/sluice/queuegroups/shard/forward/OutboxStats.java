@@ -75,7 +75,7 @@ public final class OutboxStats {
                     .add(1);
         }
         String text = describe(head, queue);
-        if (events.happened(Event.Kind.FORWARDING_STALLED, tenant, queue, text, 1)) {
+        if (events.happened(Event.Kind.FORWARDING_STALLED, tenant, queue, text, /* count= */ 1)) {
             LOG.info("tenant {}: {}", tenant, text);
         }
     }
@@ -91,7 +91,8 @@ public final class OutboxStats {
         String purge = " While " + source + " has this dead-letter exchange, its purge drops them.";
         return tenants.isOverStorage(head.id().tenantId())
                 ? waiting + ", since the tenant is over its quota storageBytes. Consume and ack the messages of those"
-                        + " queues. If they are empty, raise storageBytes, or remove bindings until one is left that is not a state queue."
+                        + " queues. If they are empty, raise storageBytes, or remove"
+                        + " bindings until one is left that is not a state queue."
                         + purge
                 : waiting + ", since the tenant lacks memory for its backlog, or the exchange cannot route them now."
                         + " Consume the tenant's queues, or remove bindings." + purge;

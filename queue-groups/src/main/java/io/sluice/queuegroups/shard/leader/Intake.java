@@ -131,7 +131,12 @@ public final class Intake {
         } else if (!room.admits(publish.tenantId(), queue.pendingBytes(publish.tenantId())) && !frees.test(publish)) {
             refuse(publish, version, ErrorCode.THROTTLED, MemoryRoom.FULL, failed);
         } else if (exceeds(publish, bounds.maxPendingBytes())) {
-            refuse(publish, version, ErrorCode.THROTTLED, "too many commands already wait for the shard's log; retry later", failed);
+            refuse(
+                    publish,
+                    version,
+                    ErrorCode.THROTTLED,
+                    "too many commands already wait for the shard's log; retry later",
+                    failed);
         } else {
             stats.tenant(publish.tenantId()).published(PublishCommand.countOf(publish));
             admit(heap.limit(publish, version));
@@ -146,7 +151,8 @@ public final class Intake {
 
     private void takeOther(ShardCommand command, Failed failed) {
         if (exceeds(command, 2 * bounds.maxPendingBytes())) {
-            failed.failed(command, ErrorCode.UNAVAILABLE, "too many commands already wait for the shard's log; retry later");
+            failed.failed(
+                    command, ErrorCode.UNAVAILABLE, "too many commands already wait for the shard's log; retry later");
             return;
         }
         admit(command);

@@ -200,7 +200,10 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         if (problem != null) {
             fail(command, ErrorCode.INTERNAL, problem);
         } else if (known && recovery.meetsDoubtfulLock(command)) {
-            fail(command, ErrorCode.UNAVAILABLE, "the queue is exclusive to a connection on a node that does not respond; retry");
+            fail(
+                    command,
+                    ErrorCode.UNAVAILABLE,
+                    "the queue is exclusive to a connection on a node that does not respond; retry");
         } else if (known && TransactCommand.commits(command) && pausesOutboxes(command.tenantId())) {
             // Another shard may have been captured before it had all records of the transaction.
             fail(command, ErrorCode.UNAVAILABLE, "the tenant is being exported; retry");
@@ -451,7 +454,10 @@ public final class ShardLeader implements Proposer.Listener, Reconciliation.Lead
         if (done != null) {
             done.done(failure);
         } else if (failure != null) {
-            fail(pending.command(), ErrorCode.UNAVAILABLE, "the command could not be written to the shard's log now; retry");
+            fail(
+                    pending.command(),
+                    ErrorCode.UNAVAILABLE,
+                    "the command could not be written to the shard's log now; retry");
         }
     }
 

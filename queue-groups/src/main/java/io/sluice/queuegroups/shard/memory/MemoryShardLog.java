@@ -186,8 +186,10 @@ public final class MemoryShardLog implements ReplicatedLog, LogReader {
         for (Block block : pinned) {
             boolean isSparse = block.liveBytes < block.sizeBytes / 3 * 2;
             if (isSparse) {
-                SparseSegment before =
-                        joins ? sparse.remove(sparse.size() - 1) : new SparseSegment(block.firstIndex, 0, 0, 0);
+                SparseSegment before = joins
+                        ? sparse.remove(sparse.size() - 1)
+                        : new SparseSegment(
+                                block.firstIndex, /* lastIndex= */ 0, /* liveBytes= */ 0, /* sizeBytes= */ 0);
                 sparse.add(new SparseSegment(
                         before.firstIndex(),
                         block.lastIndex(),
@@ -224,7 +226,15 @@ public final class MemoryShardLog implements ReplicatedLog, LogReader {
     @Override
     public LogStatus status() {
         long last = open.lastIndex();
-        return new LogStatus(last + 1, last, last, last, 0, 0, 0, Long.MAX_VALUE);
+        return new LogStatus(
+                last + 1,
+                last,
+                last,
+                last,
+                /* diskBytes= */ 0,
+                /* segmentCount= */ 0,
+                /* spareCount= */ 0,
+                Long.MAX_VALUE);
     }
 
     @Override

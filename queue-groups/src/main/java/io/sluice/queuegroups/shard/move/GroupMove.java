@@ -114,11 +114,16 @@ final class GroupMove {
 
     private Future<MoveProgress> hold(long leftBytes) {
         if (!isShort(leftBytes, LONGEST_HOLD_MS / 2)) {
-            return callOff("the queue group's producers publish faster than the move copies: " + leftBytes + " bytes were left after "
+            return callOff("the queue group's producers publish faster than the move copies: " + leftBytes
+                    + " bytes were left after "
                     + copy.sentBytes() + " had been sent; raise groups.moveBytesPerSecond, or move it when less is"
                     + " published");
         }
-        LOG.info("queue group {} is frozen for its move from shard {} to {}", order.groupId(), here.shard(), order.toShard());
+        LOG.info(
+                "queue group {} is frozen for its move from shard {} to {}",
+                order.groupId(),
+                here.shard(),
+                order.toShard());
         return log(Step.HOLD).transform(held -> held.succeeded() ? run() : refusedHere(held.cause()));
     }
 
@@ -138,7 +143,8 @@ final class GroupMove {
         }
         return ask(now -> now.outboxes().forwardsToOthers(order.groupId()))
                 .compose(forwards -> forwards
-                        ? callOff("the queue group's outboxes contain messages for other groups, which an in-memory queue group could lose:"
+                        ? callOff("the queue group's outboxes contain messages for other"
+                                + " groups, which an in-memory queue group could lose:"
                                 + " stop its transactions, and let the outboxes empty")
                         : finish(stateBytes));
     }

@@ -102,7 +102,9 @@ public final class StreamReads {
 
     private Future<StreamLookup> lookUpOnce(StreamRead request, long ownerId) {
         StreamLookup lookup = new StreamLookup(request, ownerId, watcher);
-        return host.leads() ? turns.run(lookup).map(lookup) : Future.failedFuture("this node is not the leader of the shard");
+        return host.leads()
+                ? turns.run(lookup).map(lookup)
+                : Future.failedFuture("this node is not the leader of the shard");
     }
 
     private static boolean isBeyondEnd(StreamLookup found) {

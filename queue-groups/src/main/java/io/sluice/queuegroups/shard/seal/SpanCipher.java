@@ -72,10 +72,10 @@ final class SpanCipher {
         int bytes = gather(entry, span, plain);
         byte[] block = span.compressed() ? codec.compress(plain, 0, bytes) : null;
         if (block == null) {
-            byte[] sealed = run(Cipher.ENCRYPT_MODE, key, span, 0, plain, bytes);
+            byte[] sealed = run(Cipher.ENCRYPT_MODE, key, span, /* blockBytes= */ 0, plain, bytes);
             System.arraycopy(sealed, bytes, span.tag(), 0, SealTrailer.TAG_BYTES);
             scatter(sealed, entry, span);
-            return new Span(span.tenantId(), span.start(), span.end(), false, span.tag());
+            return new Span(span.tenantId(), span.start(), span.end(), /* compressed= */ false, span.tag());
         }
         byte[] sealed = run(Cipher.ENCRYPT_MODE, key, span, block.length, block, block.length);
         System.arraycopy(sealed, block.length, span.tag(), 0, SealTrailer.TAG_BYTES);
@@ -95,7 +95,10 @@ final class SpanCipher {
             return;
         }
         System.arraycopy(span.tag(), 0, sealed, bytes, SealTrailer.TAG_BYTES);
-        scatter(run(Cipher.DECRYPT_MODE, key, span, 0, sealed, bytes + SealTrailer.TAG_BYTES), entry, span);
+        scatter(
+                run(Cipher.DECRYPT_MODE, key, span, /* blockBytes= */ 0, sealed, bytes + SealTrailer.TAG_BYTES),
+                entry,
+                span);
     }
 
     /** Replaces the first {@code bytes} of the gathered span with its plain checksums and bodies. */

@@ -126,7 +126,7 @@ public final class DroppedMessages {
         };
         String text = "The transaction of transactional id " + shown + " was aborted after its timeout of "
                 + transaction.timeoutMs() + " ms" + remedy;
-        tell(Kind.TRANSACTION_TIMED_OUT, transaction.tenantId(), shown, text, 1);
+        tell(Kind.TRANSACTION_TIMED_OUT, transaction.tenantId(), shown, text, /* count= */ 1);
     }
 
     /** @param before null for a queue that was not here @return its new dead letters */
@@ -165,7 +165,8 @@ public final class DroppedMessages {
         }
         if (since.deadLettersRefused() > 0) {
             String text = "The dead-letter queue of " + queue
-                    + " accepts no more messages: failed messages stay in their queue and are retried. Consume or purge the dead-letter queue, or raise its limits.";
+                    + " accepts no more messages: failed messages stay in their queue and are"
+                    + " retried. Consume or purge the dead-letter queue, or raise its limits.";
             tell(Kind.DEAD_LETTERS_REFUSED, tenantId, queue, text, since.deadLettersRefused());
         }
         return deadLetters;
@@ -210,9 +211,10 @@ public final class DroppedMessages {
         if (machine.queues().isBlockedByRunLimit(groupId, queueId)) {
             String queue = Partitions.plain(address(machine, groupId, queueId));
             String text = "Consumers of " + queue
-                    + " get nothing new: too many messages are unacked, or wait for redelivery or for their message key."
+                    + " get nothing new: too many messages are unacked, or"
+                    + " wait for redelivery or for their message key."
                     + " Ack sooner, or give the nodes more heap.";
-            tell(Kind.QUOTA_USED_UP, tenantId, queue, text, 1);
+            tell(Kind.QUOTA_USED_UP, tenantId, queue, text, /* count= */ 1);
         }
     }
 
@@ -223,7 +225,7 @@ public final class DroppedMessages {
             String text = "Queue group " + group
                     + " is stopped after an error in Sluice: its commands are refused. The logs of the nodes say more.";
             String tenant = stats.nameOf(machine.groups().tenantOf(groupId));
-            events.happened(Kind.GROUP_QUARANTINED, tenant, group, text, 1);
+            events.happened(Kind.GROUP_QUARANTINED, tenant, group, text, /* count= */ 1);
             LOG.error(
                     "{}: tenant {}: {} It was entry {}.",
                     shard,

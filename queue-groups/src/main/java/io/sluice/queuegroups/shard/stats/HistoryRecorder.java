@@ -81,7 +81,7 @@ final class HistoryRecorder {
             // A recreated temporary queue has the same id as before. A queue that has moved to this shard arrives with
             // its counts.
             histories.remove(key);
-            histories.changed(key, nowMs, new Change(level, 0, 0, nowMs));
+            histories.changed(key, nowMs, new Change(level, /* in= */ 0, /* out= */ 0, nowMs));
         } else {
             Change change = new Change(
                     levelBefore == null ? EMPTY : levelBefore,

@@ -48,7 +48,7 @@ final class QueueTrack {
      */
     QueueTrack(long sinceMs, Level before, long nowMs) {
         this.sinceMs = sinceMs;
-        this.open = new Step(nowMs / STEP_MS, before, 0, 0);
+        this.open = new Step(nowMs / STEP_MS, before, /* in= */ 0, /* out= */ 0);
         this.changedMs = nowMs;
     }
 
@@ -57,7 +57,7 @@ final class QueueTrack {
         long number = nowMs / STEP_MS;
         if (number > open.number) {
             close(number - STEPS);
-            open = new Step(number, before, 0, 0);
+            open = new Step(number, before, /* in= */ 0, /* out= */ 0);
         }
         open = new Step(open.number, open.before, open.in + in, open.out + out);
         changedMs = nowMs;

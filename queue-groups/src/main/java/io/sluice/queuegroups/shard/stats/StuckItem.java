@@ -36,7 +36,8 @@ record StuckItem(
      */
     record Signs(
             boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent, ExcessRetention excess) {
-        static final Signs NONE = new Signs(false, false, 0, false, Incidents.NONE);
+        static final Signs NONE = new Signs(
+                /* stuck= */ false, /* unattended= */ false, /* hungMs= */ 0, /* paused= */ false, Incidents.NONE);
 
         Signs(boolean stuck, boolean unattended, long hungMs, boolean paused, Incidents recent) {
             this(stuck, unattended, hungMs, paused, recent, ExcessRetention.NONE);

@@ -90,14 +90,14 @@ public final class StuckItems {
         String text = "A consumer of " + queue + (subscription.isEmpty() ? "" : ", subscription " + subscription + ",")
                 + " has not acked its oldest message for over a minute. Restart the consumer if it hangs. If jobs take"
                 + " that long, set the queue's ackTimeoutMs above the longest job.";
-        events.happened(Event.Kind.CONSUMER_HUNG, tenants.name(item.tenantId()), queue, text, 1);
+        events.happened(Event.Kind.CONSUMER_HUNG, tenants.name(item.tenantId()), queue, text, /* count= */ 1);
     }
 
     void reportParked(StuckItem item) {
         String queue = Partitions.plain(item.place().address());
         String text = "A prepared message of " + queue + " is parked: its owner was asked " + Deferral.MAX_CHECKS
                 + " times and did not decide. Find it with `sluice prepared list`, and commit it or roll it back.";
-        events.happened(Event.Kind.PREPARED_PARKED, tenants.name(item.tenantId()), queue, text, 1);
+        events.happened(Event.Kind.PREPARED_PARKED, tenants.name(item.tenantId()), queue, text, /* count= */ 1);
     }
 
     void reportExcess(StuckItem item) {
@@ -106,14 +106,19 @@ public final class StuckItems {
         String text = "Subscription " + subscription + " of " + queue + " has not acked messages that are beyond the"
                 + " stream's retention, so keepUnacked keeps them. Consume them, or seek or delete the subscription,"
                 + " before the storage quota refuses publishers.";
-        events.happened(Event.Kind.RETENTION_HELD, tenants.name(item.tenantId()), queue + " " + subscription, text, 1);
+        events.happened(
+                Event.Kind.RETENTION_HELD,
+                tenants.name(item.tenantId()),
+                queue + " " + subscription,
+                text,
+                /* count= */ 1);
     }
 
     void reportPaused(long tenantId, String address, String work) {
         String queue = Partitions.plain(address);
         String text = "Queue " + queue + " has paused its " + work + ", since its tenant is near its heap limit."
                 + " The work continues when heap is available: consume messages, or give the nodes more heap.";
-        events.happened(Event.Kind.WORK_PAUSED, tenants.name(tenantId), queue, text, 1);
+        events.happened(Event.Kind.WORK_PAUSED, tenants.name(tenantId), queue, text, /* count= */ 1);
     }
 
     /** The shards that lead here and have been walked; at least 1. */

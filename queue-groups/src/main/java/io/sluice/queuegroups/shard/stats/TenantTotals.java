@@ -24,17 +24,29 @@ record TenantTotals(
     private static final int LANE_BYTES = 400;
     private static final int DEDUPE_ID_BYTES = 40;
 
-    static final TenantTotals NONE = new TenantTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, StateHeap.NONE, 0, QueueLevels.NONE);
+    static final TenantTotals NONE = new TenantTotals(
+            /* storageBytes= */ 0,
+            /* unacked= */ 0,
+            /* ready= */ 0,
+            /* delayed= */ 0,
+            /* consumers= */ 0,
+            /* failing= */ 0,
+            /* blockedKeys= */ 0,
+            /* producerBytes= */ 0,
+            /* unsettledRuns= */ 0,
+            StateHeap.NONE,
+            /* quarantinedGroups= */ 0,
+            QueueLevels.NONE);
 
     static TenantTotals of(TenantUsage usage, long quarantinedGroups) {
         return new TenantTotals(
                 usage.storageBytes(),
                 usage.unacked(),
-                0,
-                0,
-                0,
-                0,
-                0,
+                /* ready= */ 0,
+                /* delayed= */ 0,
+                /* consumers= */ 0,
+                /* failing= */ 0,
+                /* blockedKeys= */ 0,
                 usage.producerBytes(),
                 usage.unsettledRuns(),
                 StateHeap.ofBacklog(usage.dedupeIds() * DEDUPE_ID_BYTES + usage.lanes() * LANE_BYTES),
@@ -48,22 +60,34 @@ record TenantTotals(
             return NONE;
         }
         return new TenantTotals(
-                0,
-                0,
+                /* storageBytes= */ 0,
+                /* unacked= */ 0,
                 queue.ready(),
                 queue.delayed(),
                 queue.consumers(),
                 queue.failing(),
                 queue.blockedKeys(),
-                0,
-                0,
+                /* producerBytes= */ 0,
+                /* unsettledRuns= */ 0,
                 heap,
-                0,
+                /* quarantinedGroups= */ 0,
                 levels);
     }
 
     static TenantTotals ofHeap(StateHeap heap) {
-        return new TenantTotals(0, 0, 0, 0, 0, 0, 0, 0, 0, heap, 0, QueueLevels.NONE);
+        return new TenantTotals(
+                /* storageBytes= */ 0,
+                /* unacked= */ 0,
+                /* ready= */ 0,
+                /* delayed= */ 0,
+                /* consumers= */ 0,
+                /* failing= */ 0,
+                /* blockedKeys= */ 0,
+                /* producerBytes= */ 0,
+                /* unsettledRuns= */ 0,
+                heap,
+                /* quarantinedGroups= */ 0,
+                QueueLevels.NONE);
     }
 
     /** @param inMemory whether the bodies of its messages are on the heap too */

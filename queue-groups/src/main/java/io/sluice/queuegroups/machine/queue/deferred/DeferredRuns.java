@@ -48,26 +48,26 @@ public final class DeferredRuns {
 
     /** Returns the message as it enters an outbox now. */
     public static Run released(Run waiting, long nowMs) {
-        return with(waiting, nowMs, 0, 0);
+        return with(waiting, nowMs, /* hash= */ 0, /* partition= */ 0);
     }
 
     private static Run with(Run run, long timeMs, long hash, int partition) {
         int high = (int) (hash >>> Integer.SIZE);
         return new Run(
-                0,
+                /* position= */ 0,
                 run.index(),
                 run.ordinal(),
-                1,
+                /* count= */ 1,
                 run.bytes(),
                 Run.NEVER,
                 timeMs,
                 timeMs,
                 high,
-                0,
+                /* inactiveKey= */ 0,
                 (int) hash,
                 partition,
                 null,
-                0);
+                /* overheadEach= */ 0);
     }
 
     public static long hashIn(Run waiting) {

@@ -139,7 +139,8 @@ public final class ScheduledMessages {
                 .after(after.timeMs(), after.number(), max)
                 .longStream()
                 .mapToObj(waiting::get)
-                .map(run -> new WaitingMessage(run, 0, false, new Cursor(run.readyMs(), run.position())))
+                .map(run -> new WaitingMessage(
+                        run, /* checkCount= */ 0, /* parked= */ false, new Cursor(run.readyMs(), run.position())))
                 .toList();
     }
 

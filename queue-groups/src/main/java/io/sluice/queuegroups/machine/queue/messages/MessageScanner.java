@@ -241,7 +241,7 @@ public final class MessageScanner {
         NewRun build(QueueDefinition definition) {
             long nowMs = context.nowMs();
             Run run = new Run(
-                    0,
+                    /* position= */ 0,
                     context.shard().index(),
                     firstOrdinal,
                     count,
@@ -250,7 +250,7 @@ public final class MessageScanner {
                     nowMs,
                     nowMs,
                     key,
-                    0,
+                    /* inactiveKey= */ 0,
                     lane,
                     hasOmittedKeys ? -priorityLane : priorityLane,
                     null,

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record NewRun(int offset, Run run, long delayMs, int partition, boolean oversized) {
     public NewRun(int offset, Run run, long delayMs) {
-        this(offset, run, delayMs, 0, false);
+        this(offset, run, delayMs, /* partition= */ 0, /* oversized= */ false);
     }
 
     public NewRun forPartition(int other) {
@@ -26,7 +26,7 @@ public record NewRun(int offset, Run run, long delayMs, int partition, boolean o
     }
 
     public NewRun asOversized() {
-        return new NewRun(offset, run, delayMs, partition, true);
+        return new NewRun(offset, run, delayMs, partition, /* oversized= */ true);
     }
 
     public static long messages(List<NewRun> newRuns) {
@@ -132,7 +132,7 @@ public record NewRun(int offset, Run run, long delayMs, int partition, boolean o
         return new NewRun(
                 from,
                 new Run(
-                        0,
+                        /* position= */ 0,
                         run.index(),
                         ordinal,
                         count,

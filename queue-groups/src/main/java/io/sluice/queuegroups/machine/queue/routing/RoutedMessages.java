@@ -417,7 +417,8 @@ public final class RoutedMessages {
         }
         return new RoutingRefusal(
                 ErrorCode.THROTTLED,
-                "the tenant has reached its limit of message ids for deduplication: lower dedupeWindowMs of queue " + name);
+                "the tenant has reached its limit of message ids for" + " deduplication: lower dedupeWindowMs of queue "
+                        + name);
     }
 
     /**

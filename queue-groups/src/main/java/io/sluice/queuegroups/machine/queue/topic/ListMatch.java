@@ -39,7 +39,7 @@ public record ListMatch(String filter, Selector selector, int indexedBy, long se
     }
 
     ListMatch(String filter, Selector selector, int indexedBy) {
-        this(filter, selector, indexedBy, 0, 0);
+        this(filter, selector, indexedBy, /* sessionListId= */ 0, /* privateId= */ 0);
     }
 
     ListMatch ofSession(long listId) {
@@ -52,7 +52,7 @@ public record ListMatch(String filter, Selector selector, int indexedBy, long se
 
     /** Returns the match of a private list with this filter and selector, or of the shared list for the id 0. */
     ListMatch withPrivateId(long id) {
-        return new ListMatch(filter, selector, SelectorIndex.UNINDEXED, 0, id);
+        return new ListMatch(filter, selector, SelectorIndex.UNINDEXED, /* sessionListId= */ 0, id);
     }
 
     boolean isPrivate() {
@@ -137,6 +137,11 @@ public record ListMatch(String filter, Selector selector, int indexedBy, long se
         }
         Selector selector = Selector.parse(in.string());
         int indexedBy = (int) in.zigzag();
-        return new ListMatch(filter, selector, indexedBy, 0, in.has(FormatFeature.CHANGED_MATCHES) ? in.varint() : 0);
+        return new ListMatch(
+                filter,
+                selector,
+                indexedBy,
+                /* sessionListId= */ 0,
+                in.has(FormatFeature.CHANGED_MATCHES) ? in.varint() : 0);
     }
 }

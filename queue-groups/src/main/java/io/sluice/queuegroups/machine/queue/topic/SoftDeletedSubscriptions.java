@@ -322,7 +322,14 @@ public final class SoftDeletedSubscriptions {
                     subscriptions.nextId);
         }
         return found == null || query.deletionId() != 0
-                ? new SubscriptionSurvey(named, "", 0, 0, 0, 0, subscriptions.nextId)
+                ? new SubscriptionSurvey(
+                        named,
+                        "",
+                        /* messages= */ 0,
+                        /* bytes= */ 0,
+                        /* heapBytes= */ 0,
+                        /* runs= */ 0,
+                        subscriptions.nextId)
                 : estimate(found);
     }
 

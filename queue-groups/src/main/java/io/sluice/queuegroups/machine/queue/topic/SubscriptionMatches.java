@@ -135,13 +135,19 @@ public record SubscriptionMatches(
         boolean scans = scansUnfilteredList(found);
         long unread = found.unread().messages() + list.delayedMessages();
         if (scans || !list.ready.hasSeveralCursors()) {
-            return new MatchSurvey(List.of(found.settings()), obstacle(found), unread, scans, 0, 0);
+            return new MatchSurvey(
+                    List.of(found.settings()),
+                    obstacle(found),
+                    unread,
+                    scans,
+                    /* copiedRuns= */ 0,
+                    /* copiedBytes= */ 0);
         }
         long position = found.listCursor().position();
         long runs = BacklogTransfer.runsToTake(list.ready, position)
                 + SoftDeletedSubscriptions.DELAYED_WEIGHT * list.delayedMessages();
         long bytes = unread == 0 ? 0 : list.ready.bytesFrom(position) + list.bytes() - list.ready.bytes();
-        return new MatchSurvey(List.of(found.settings()), obstacle(found), unread, false, runs, bytes);
+        return new MatchSurvey(List.of(found.settings()), obstacle(found), unread, /* scans= */ false, runs, bytes);
     }
 
     private String obstacle(TopicSubscription subscription) {

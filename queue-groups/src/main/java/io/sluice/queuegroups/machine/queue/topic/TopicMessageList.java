@@ -335,7 +335,7 @@ public final class TopicMessageList {
             ready.trim(budget);
         }
         if (shrinking) {
-            ListCapacity.expireFor(this, 0, 0, () -> budget.take(1));
+            ListCapacity.expireFor(this, /* messages= */ 0, /* bytes= */ 0, () -> budget.take(1));
         }
         ListCapacity.dropOverflow(this, budget);
         shrinking &= ListCapacity.hasOverflow(this);

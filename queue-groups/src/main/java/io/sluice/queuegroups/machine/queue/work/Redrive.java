@@ -130,7 +130,7 @@ public final class Redrive {
      */
     public long beginMerge(long successorId) {
         long movedBefore = isMerge() ? moved : 0;
-        begin(new RedriveCommand(0, successorId, Long.MAX_VALUE, 0), NO_END);
+        begin(new RedriveCommand(/* queueId= */ 0, successorId, Long.MAX_VALUE, /* perSecond= */ 0), NO_END);
         moved = movedBefore;
         dueMs = context.nowMs();
         return totals.messages();
