@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 /**
  * Reads the client's message of SASL OAUTHBEARER (RFC 7628).
  *
- * <p>The claims are read unverified, and only choose the tenant. That tenant's issuer and rules then judge the token.
+ * <p>The claims are read unverified, and only select the tenant. The token is then verified by that tenant's issuer and
+ * rules.
  */
 final class BearerMessage {
     private static final String SCHEME = "Bearer ";

@@ -26,7 +26,7 @@ final class KafkaHandlers {
         this.groups = new ConsumerGroupApis(node);
     }
 
-    /** Makes the handlers of one event loop, on that loop. */
+    /** Creates the handlers of one event loop. It must be called on that loop. */
     Map<KafkaApi, KafkaHandler> open(LoopServices services) {
         Map<KafkaApi, KafkaHandler> table = new EnumMap<>(KafkaApi.class);
 

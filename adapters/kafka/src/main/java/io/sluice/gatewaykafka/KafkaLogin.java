@@ -180,7 +180,7 @@ final class KafkaLogin {
         tenant = message.tenant();
         group = message.group();
         Directory directory = link.node().directory();
-        // A starting node may not know of an upgrade yet, and its refusal of a transaction would be final.
+        // A starting node's directory may not show an upgrade yet, and its refusal of a transaction would be final.
         if (turnedAway || !directory.isCaughtUp() && !FormatFeature.KAFKA_TRANSACTIONS.isIn(directory.version())) {
             end("");
         } else if (!FormatFeature.KAFKA.isIn(directory.version())) {

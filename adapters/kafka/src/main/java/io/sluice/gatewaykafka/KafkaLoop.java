@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What Kafka's clients on one event loop share. */
+/** The state that Kafka's clients on one event loop share. */
 final class KafkaLoop implements LoopProtocol {
     private static final Set<KafkaApi> OF_LOGIN =
             Set.of(KafkaApi.API_VERSIONS, KafkaApi.SASL_HANDSHAKE, KafkaApi.SASL_AUTHENTICATE);
@@ -70,14 +70,20 @@ final class KafkaLoop implements LoopProtocol {
         return handlers.containsKey(api) || OF_LOGIN.contains(api);
     }
 
-    /** A consumer gives up for good if a broker lacks its protocol, so a starting node assumes the newest version. */
+    /**
+     * Returns whether ApiVersions lists the request. A consumer stops permanently if a broker lacks its protocol, so a
+     * starting node assumes the newest format version.
+     */
     private boolean offers(KafkaApi api) {
         boolean starting = !node.directory().isCaughtUp()
                 || !FormatFeature.KAFKA.isIn(node.directory().version());
         return starting && handlers.containsKey(api) || serves(api);
     }
 
-    /** Answers ApiVersions. An unknown version learns only the known ones, so that the client asks again. */
+    /**
+     * Responds to ApiVersions. For an unsupported version it lists only the versions of ApiVersions, so that the client
+     * asks again.
+     */
     KafkaResponse versions(int version, String software) {
         boolean known = KafkaApi.API_VERSIONS.has(version);
         List<KafkaApi> served =

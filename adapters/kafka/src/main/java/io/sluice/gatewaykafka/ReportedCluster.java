@@ -45,7 +45,7 @@ public final class ReportedCluster implements KafkaCluster {
     private boolean warned;
     private volatile @Nullable Choice choice;
 
-    /** What is known of a node. */
+    /** The state of a node, as this node sees it. */
     public enum State {
         HEALTHY,
         UNHEALTHY,
@@ -90,7 +90,7 @@ public final class ReportedCluster implements KafkaCluster {
             long atNs, Brokers plain, Brokers tls, List<Member> coordinators, Map<Integer, Integer> leaders) {}
 
     /**
-     * @param version the format that all nodes know
+     * @param version the format that all nodes support
      * @param nowNs a clock that never jumps
      */
     public ReportedCluster(

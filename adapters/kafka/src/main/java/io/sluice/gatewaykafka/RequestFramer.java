@@ -75,7 +75,7 @@ final class RequestFramer {
     /** Disconnects a client whose first four bytes are not a size that is allowed before the login. */
     private void refuseBeforeLogin(int size, int maxBytes) {
         if (size >>> Short.SIZE == TLS_HANDSHAKE) {
-            // A TLS library fails at once on text, whereas its client would retry a closed connection for ever.
+            // A TLS library fails at once on text, whereas its client would retry a closed connection forever.
             output.begin().writeCharSequence("This port has no TLS.\n", UTF_8);
             output.end(false);
             link.disconnect("it began TLS at the plain port: connect to kafka.tlsPort, or use SASL_PLAINTEXT");

@@ -1,6 +1,6 @@
 package io.sluice.gatewaykafka;
 
-/** What a client's SASL message says, whatever its mechanism. Nothing in it is verified yet. */
+/** The content of a client's SASL message, whatever its mechanism. Nothing in it is verified yet. */
 sealed interface SaslMessage {
     record Shown(String tenant, String group, String secret) implements SaslMessage {
         /** Without the secret. */

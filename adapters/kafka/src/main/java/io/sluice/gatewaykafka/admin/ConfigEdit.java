@@ -12,7 +12,11 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a request does to one config. @param operation as IncrementalAlterConfigs numbers it */
+/**
+ * A request's change of one config.
+ *
+ * @param operation as IncrementalAlterConfigs numbers it
+ */
 record ConfigEdit(String key, int operation, @Nullable String value) {
     static final int SET = 0;
     private static final int DELETE = 1;
@@ -33,7 +37,7 @@ record ConfigEdit(String key, int operation, @Nullable String value) {
         AdminOutcome outcome = applyAll(edits, edit -> {
             KafkaConfig config = KafkaConfig.ofKey(edit.key);
             if (config == null && edit.operation == DELETE) {
-                // MirrorMaker deletes each config that has its default at the source, which may know more of them.
+                // MirrorMaker deletes each config that has its default at the source, which may support more configs.
                 return AdminOutcome.DONE;
             }
             return config == null

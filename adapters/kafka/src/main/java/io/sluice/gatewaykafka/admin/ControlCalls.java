@@ -6,7 +6,10 @@ import io.sluice.gatewaykafka.link.KafkaClient;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** Passes the changes of topics on one event loop through a {@link QueueChangeScheduler}. <em>Confined to:</em> the loop. */
+/**
+ * Passes the changes of topics on one event loop through a {@link QueueChangeScheduler}. <em>Confined to:</em> the
+ * loop.
+ */
 final class ControlCalls {
     /** Clients give up after 30 seconds. */
     static final int WAIT_MS = 20_000;

@@ -24,14 +24,14 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * One DescribeLogDirs. The broker has one directory, named after the client's queue group. It holds the partitions of
- * which Metadata shows the broker as a replica. <em>Confined to:</em> one event loop.
+ * Serves one DescribeLogDirs. The broker has one directory, named after the client's queue group. That directory
+ * contains the partitions of which Metadata shows the broker as a replica. <em>Confined to:</em> one event loop.
  */
 final class LogDirsCall {
-    /** What a partition takes of the heap while its shard is asked, and of the tenant's turn. */
+    /** The charge for each partition, both as heap while its shard is queried, and as work in fair queuing. */
     private static final int PARTITION_BYTES = 400;
 
-    /** So many are described whatever heap the tenant holds. */
+    /** This many partitions are described even if the tenant lacks heap. */
     private static final int FREE_PARTITIONS = 40;
 
     private final KafkaClient client;
@@ -99,7 +99,7 @@ final class LogDirsCall {
         }
     }
 
-    /** A partition whose shard did not answer is left out, since the answer has no error for it. */
+    /** Writes the sizes. A partition whose shard did not respond is omitted, since the response has no error for it. */
     private void write(ResponseWriter out, List<StreamReader.Place> places) {
         Map<String, Map<Integer, Long>> sizes = new LinkedHashMap<>();
         for (int i = 0; i < places.size(); i++) {

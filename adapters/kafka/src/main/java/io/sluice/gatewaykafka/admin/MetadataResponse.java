@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to Metadata, from what the node knows when it is written.
+ * The response to Metadata, from the node's view at the time of writing.
  *
  * @param named null for all topics that the client may see
  * @param missing the errors of missing topics that are not simply unknown
- * @param clusterOperations whether to say what the key may do with the cluster
+ * @param clusterOperations whether to list the operations that the API key may perform on the cluster
  */
 record MetadataResponse(
         KafkaClient client,

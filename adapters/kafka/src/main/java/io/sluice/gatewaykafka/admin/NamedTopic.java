@@ -21,7 +21,7 @@ record NamedTopic(String name, UUID id) implements Comparable<NamedTopic> {
         return hasId() ? topics.find(id, access) : topics.find(name, access);
     }
 
-    /** For the answer. An id does not reveal the name of a topic that the client may not see. */
+    /** Returns the name for the response. An id does not reveal the name of a topic that the client may not see. */
     @Nullable
     String shownName(TopicLookup.Found found) {
         KafkaTopic topic = found.topic();

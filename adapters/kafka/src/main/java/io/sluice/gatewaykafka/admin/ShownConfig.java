@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One config in an answer.
+ * One config in a response.
  *
  * @param override null if it is not set
  * @param standardKey names the default; empty if nothing does

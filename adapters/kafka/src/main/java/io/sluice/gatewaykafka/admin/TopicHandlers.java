@@ -13,7 +13,7 @@ import java.util.Map;
 public final class TopicHandlers {
     private TopicHandlers() {}
 
-    /** Makes them for one event loop. */
+    /** Creates the handlers for one event loop. */
     public static Map<KafkaApi, KafkaHandler> open(Timers timers) {
         ControlCalls calls = new ControlCalls(timers);
         TopicRequests topics = new TopicRequests(calls);

@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Serves CreateTopics, CreatePartitions and DeleteTopics. An answer waits until the change is in force, whatever
+ * Serves CreateTopics, CreatePartitions and DeleteTopics. A response waits until the change is effective, whatever
  * timeout the request names. <em>Confined to:</em> one event loop.
  */
 final class TopicRequests {
@@ -67,7 +67,7 @@ final class TopicRequests {
                 }));
     }
 
-    /** After a validation, there is no topic and so no id. */
+    /** Writes a topic that was created. If the request only validates, there is no topic and so no id. */
     private static void writeMade(ResponseWriter out, KafkaClient client, String name, Shape shape) {
         KafkaTopic topic = client.topics().find(name, TopicAccess.MANAGE).topic();
         Brokers brokers = client.node().cluster().brokers(client.peer().hasTls());
@@ -88,7 +88,7 @@ final class TopicRequests {
         return "made-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
-    /** @param shapes gets what the topic is made with */
+    /** @param shapes receives the settings with which the topic is created */
     private Future<AdminOutcome> create(
             KafkaClient client, WantedTopic wanted, boolean validateOnly, String mark, Map<String, Shape> shapes) {
         TopicChange change = new TopicChange(client, wanted.name, validateOnly);

@@ -1,4 +1,4 @@
-/** Serves Metadata, and the requests that make, change, describe and delete topics. */
+/** Serves Metadata, and the requests that create, change, describe and delete topics. */
 @NullMarked
 package io.sluice.gatewaykafka.admin;
 

@@ -11,6 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Broker(
         int id, String host, int port, @Nullable String rack) {
-    /** Of the one broker that stands for all nodes behind an address. No node has this number. */
+    /** The id of the single broker that represents all nodes behind one address. No node has this number. */
     public static final int SHARED_ID = 0;
 }

@@ -89,12 +89,12 @@ public final class FetchCall {
     private static LongConsumer reportingHoldsOf(KafkaClient client) {
         return heldMs -> {
             long nowNs = client.services().timers().nowNs();
-            // A poll that is still held then says so again.
+            // A poll that is still held after that time reports its hold again.
             client.heldBack(nowNs, nowNs + TimeUnit.MILLISECONDS.toNanos(Math.min(heldMs, StreamRead.MAX_WAIT_MS)));
         };
     }
 
-    /** Of a partition that is named twice, the last mention counts. */
+    /** Reads the partitions of one topic. If a partition is named twice, the last entry counts. */
     private Map<Integer, FetchedPartition> readTopic(RequestFields in) {
         Map<Integer, FetchedPartition> partitions = in.has("topic")
                 ? byName.computeIfAbsent(in.string("topic"), name -> new LinkedHashMap<>())

@@ -31,7 +31,10 @@ final class FetchHistory {
     private boolean wasBehind;
     private long behindNs;
 
-    /** @param responseCount answers in a row that should have moved the client over a gap at {@code askedOffset} */
+    /**
+     * @param responseCount the number of responses in a row that should have moved the client over a gap at
+     *     {@code askedOffset}
+     */
     private record Position(long queueId, long offset, long askedOffset, int responseCount) {}
 
     private FetchHistory(KafkaClient client) {
@@ -89,7 +92,7 @@ final class FetchHistory {
         }
     }
 
-    /** Whether the client keeps asking for an offset in a gap that answers have skipped. */
+    /** Whether the client keeps asking for an offset in a gap that responses have skipped. */
     boolean isStuck(StreamReader.From from) {
         return answerCount(from) == STUCK_AFTER_RESPONSES;
     }

@@ -7,7 +7,8 @@ import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.gatewaykafka.wire.ResponseWriter;
 
 /**
- * One partition of a Fetch, from the request to the answer. Offsets are Kafka's. <em>Confined to:</em> one event loop.
+ * One partition of a Fetch, from the request to the response. Offsets are Kafka's. <em>Confined to:</em> one event
+ * loop.
  */
 final class FetchedPartition {
     final int index;
@@ -17,9 +18,9 @@ final class FetchedPartition {
     long startOffset = -1;
     long endOffset = -1;
     long stableOffset = -1;
-    /** Where the client goes on. */
+    /** Where the client continues. */
     long nextOffset;
-    /** Whether the answer only moves the client over a gap. */
+    /** Whether the response only moves the client over a gap. */
     boolean skipped;
     /** A view of the buffer of {@link FetchedRecords}. */
     ByteBuf records = Unpooled.EMPTY_BUFFER;

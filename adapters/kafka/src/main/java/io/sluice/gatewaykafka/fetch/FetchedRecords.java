@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the records of one Fetch within the client's limits, into the buffer that is sent. As in Kafka, only the
- * first record of the answer may exceed them. The limits apply to the size before compression. {@link #sent} or
+ * first record of the response may exceed them. The limits apply to the size before compression. {@link #sent} or
  * {@link #drop} must follow. <em>Confined to:</em> one thread at a time.
  */
 final class FetchedRecords implements StreamReader.Sink {

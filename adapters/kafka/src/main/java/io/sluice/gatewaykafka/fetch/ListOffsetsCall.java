@@ -112,7 +112,7 @@ public final class ListOffsetsCall {
             partition.error = KafkaError.UNSUPPORTED_VERSION;
         } else if (partition.error == KafkaError.NONE && partition.wantedMs > LATEST_TIERED) {
             QueueAddress address = topic.address(partition.index);
-            // The client may go on at the offset that it learns here.
+            // The client may continue at the offset that it learns here.
             FetchHistory.of(client).forget(address);
             searched.add(partition);
             searches.add(partition.search(address, uncommitted));

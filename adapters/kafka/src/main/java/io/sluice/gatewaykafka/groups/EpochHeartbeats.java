@@ -59,7 +59,7 @@ record EpochHeartbeats(GroupCoordinators coordinators) implements KafkaHandler {
                         rackId,
                         rebalanceMs,
                         ServerAssignor.find(assignor)),
-                // Metadata tells the client of a name that no topic can have.
+                // Invalid topic names are dropped here. Metadata reports them to the client.
                 topics == null
                         ? null
                         : topics.stream()

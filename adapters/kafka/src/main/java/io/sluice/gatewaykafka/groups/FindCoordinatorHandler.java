@@ -23,7 +23,7 @@ final class FindCoordinatorHandler implements KafkaHandler {
 
     private static final Broker NOBODY = new Broker(-1, "", -1, null);
 
-    /** It holds for all keys of a request. */
+    /** The coordinator or the error, which is the same for all keys of a request. */
     private record Found(
             Broker broker, KafkaError error, @Nullable String reason) {}
 

@@ -113,7 +113,7 @@ record GroupAdminRequests(GroupCoordinators coordinators) {
                         .map(result -> Map.entry(id, result)));
     }
 
-    /** Clients ask every broker and join the answers, so only the coordinator lists groups. */
+    /** Clients ask every broker and join the responses, so only the coordinator lists groups. */
     Future<KafkaResponse> list(KafkaRequest request) {
         KafkaClient client = request.client();
         List<String> states = request.body().strings("statesFilter");

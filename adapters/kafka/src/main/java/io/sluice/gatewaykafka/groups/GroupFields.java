@@ -6,7 +6,7 @@ import io.sluice.gatewaykafka.wire.MalformedRequest;
 import io.sluice.gatewaykafka.wire.RequestFields;
 import io.sluice.gatewaykafka.wire.ResponseWriter;
 
-/** What the requests about consumer groups and their answers share. */
+/** Helpers for the fields that the requests about consumer groups and their responses share. */
 final class GroupFields {
     private GroupFields() {}
 
@@ -16,7 +16,10 @@ final class GroupFields {
         return new MemberIdentity(memberId, instanceId == null ? null : kept(instanceId));
     }
 
-    /** For a text that other clients will be sent. Invalid UTF-8 grows when it is decoded. */
+    /**
+     * Checks that a text can be sent on to other clients. Invalid UTF-8 grows when it is decoded, and may no longer
+     * fit.
+     */
     static String kept(String text) {
         if (ByteBufUtil.utf8Bytes(text) > Short.MAX_VALUE) {
             throw new MalformedRequest("a name is not valid UTF-8");

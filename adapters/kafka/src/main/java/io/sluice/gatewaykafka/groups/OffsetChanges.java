@@ -31,7 +31,9 @@ import java.util.function.Function;
 
 /** Serves OffsetCommit, TxnOffsetCommit and OffsetDelete. */
 record OffsetChanges(GroupCoordinators coordinators) {
-    /** From this version of OffsetCommit on, a member of a missing group hears that in place of a wrong generation. */
+    /**
+     * From this version of OffsetCommit on, a member of a missing group gets that error instead of a wrong generation.
+     */
     private static final int NAMES_MISSING_GROUP = 9;
 
     private static final int MAX_METADATA_CHARS = 4_096;

@@ -13,7 +13,7 @@ public interface BodyPieces {
     /** Reads one piece, which the buffer has whole. After the last one, the body is complete. */
     void read(ByteBuf bytes, int leftBytes);
 
-    /** The rest will not come, so the request gets no answer. */
+    /** The rest will not come, so the request gets no response. */
     void cutOff();
 
     /** One of the methods has thrown this. */

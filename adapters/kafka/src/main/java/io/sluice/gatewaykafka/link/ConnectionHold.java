@@ -1,10 +1,12 @@
 package io.sluice.gatewaykafka.link;
 
-/** Tells a coordinator about the connection of a member, also on another loop or node. Safe for any thread. */
+/** Shows a coordinator whether a member's connection is held, even on another loop or node. Safe for any thread. */
 @FunctionalInterface
 public interface ConnectionHold {
     ConnectionHold NONE = () -> false;
 
-    /** Whether Sluice keeps the client waiting, so that its next request cannot be heard. It may lag by a second. */
+    /**
+     * Returns whether Sluice delays the client, so that its next request cannot arrive. The value may lag by a second.
+     */
     boolean isHeld();
 }

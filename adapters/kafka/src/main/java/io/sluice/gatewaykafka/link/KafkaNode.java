@@ -6,7 +6,7 @@ import io.sluice.tenantmanager.api.QueueAdmin;
 import java.util.function.LongSupplier;
 
 /**
- * What all handlers of a node share. Safe for any thread.
+ * The services that all handlers of a node share. Safe for any thread.
  *
  * @param nowMs the cluster's time
  */

@@ -3,13 +3,13 @@ package io.sluice.gatewaykafka.link;
 import io.sluice.gateway.spi.FrameOutput;
 import io.sluice.gatewaykafka.wire.ResponseWriter;
 
-/** The body of an answer. It is written or dropped once, on the client's event loop. */
+/** The body of a response. It is written or dropped once, on the client's event loop. */
 @FunctionalInterface
 public interface KafkaResponse {
     /** Nothing is sent, as for a Produce with {@code acks=0}. */
     KafkaResponse NONE = out -> {};
 
-    /** Called as soon as all earlier requests of the connection are answered. */
+    /** Writes the body. It is called as soon as the responses to all earlier requests of the connection are written. */
     void write(ResponseWriter out);
 
     /** After {@link #write}: passes on what it has left out of the buffer. Returns the size of that. */
@@ -20,6 +20,6 @@ public interface KafkaResponse {
     /** The client's output is charged for it now. */
     default void written() {}
 
-    /** The connection has ended before that, or the answer could not be written. */
+    /** The connection has ended before that, or the response could not be written. */
     default void dropped() {}
 }

@@ -1,4 +1,4 @@
-/** What a handler of requests sees of its client and its node. */
+/** The interfaces through which a request handler uses its client and its node. */
 @NullMarked
 package io.sluice.gatewaykafka.link;
 

@@ -8,11 +8,16 @@ import java.util.BitSet;
 import java.util.IntSummaryStatistics;
 import java.util.UUID;
 
-/** Tells client and tenant which records exceed the quota {@code messageBytes}, which Kafka does not know. */
+/**
+ * Reports to the client and the tenant which records exceed the quota {@code messageBytes}, which Kafka does not have.
+ */
 final class OversizedRecords {
     private OversizedRecords() {}
 
-    /** For a decoded batch that the gateway has refused. Returns a refusal for any other cause as it is. */
+    /**
+     * Adds the oversized records to the gateway's refusal of a decoded batch. Returns a refusal for any other cause
+     * unchanged.
+     */
     static BatchRefusal explain(KafkaClient client, PendingBatch batch, BatchRefusal refusal) {
         long limitBytes = client.tenant().limits().messageBytes();
         if (refusal.error() != KafkaError.MESSAGE_TOO_LARGE || limitBytes < 0) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class ProduceBody implements BodyPieces {
     private static final int WITH_TOPIC_IDS = 13;
 
-    /** Of the fields before a batch, in a request that arrives in pieces. They wait without being charged. */
+    /**
+     * The size limit of the fields before a batch, in a request that arrives in pieces. They are buffered without a
+     * charge.
+     */
     private static final int MAX_HEAD_BYTES = 4 * 1024;
 
     /** Enough to recognize a batch. */

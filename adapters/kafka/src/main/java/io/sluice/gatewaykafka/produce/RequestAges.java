@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Estimates when requests were sent. While a socket is paused, they wait unseen in its buffers. */
 final class RequestAges {
-    /** About the most that the buffers of both ends hold. */
+    /** The approximate maximum that the socket buffers of both ends contain. */
     private static final int BUFFER_BYTES = 8 << 20;
 
     /** A socket that is read for this long has no backlog any more. */

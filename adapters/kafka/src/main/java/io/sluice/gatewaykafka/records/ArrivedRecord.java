@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 
 /** The record that is being turned into a message, as positions in its batch. <em>Confined to:</em> one thread. */
 final class ArrivedRecord {
-    /** Of a SHA-256 in Base64 without padding. */
+    /** The length of a SHA-256 in Base64 without padding. */
     private static final int HASHED_KEY_BYTES = 43;
     /** Its alphabet has no wildcard or separator of any filter. */
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();

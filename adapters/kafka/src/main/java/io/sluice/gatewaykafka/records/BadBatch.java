@@ -56,7 +56,9 @@ public final class BadBatch extends Exception {
         return error;
     }
 
-    /** The most bytes that were produced before the refusal, which the tenant's turn pays for. */
+    /**
+     * Returns the most bytes that decoding produced before the refusal. The tenant is charged for them in fair queuing.
+     */
     public int inflatedBytes() {
         return inflatedBytes;
     }

@@ -53,7 +53,7 @@ public final class BatchCompressor {
         private final byte[] keptFrame = frameFor(KEPT_BYTES);
 
         Workspace() {
-            // Protocols are not told when a worker ends. The cleaner's thread ends with its task.
+            // Adapters are not notified when a worker ends. The cleaner's thread ends with its task.
             Cleaner.create().register(this, context::close);
         }
 

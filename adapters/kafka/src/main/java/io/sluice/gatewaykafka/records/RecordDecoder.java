@@ -40,7 +40,7 @@ public final class RecordDecoder {
         return records.remaining() >= BatchLayout.HEADER_BYTES && codec(records) == BatchLayout.ZSTD;
     }
 
-    /** A size that the messages of an ordinary batch stay below. Only decoding tells the real one. */
+    /** Returns a size that the messages of an ordinary batch stay below. The real size is known only after decoding. */
     public static long likelyBytes(ByteBuffer records) {
         long bytes = records.remaining();
         if (bytes < BatchLayout.HEADER_BYTES) {

@@ -100,7 +100,7 @@ public final class RecordEncoder {
         writeRecord(messages, position, metadata, timestampMs - baseMs, room);
     }
 
-    /** Tells the consumer that no further record lies before that offset. Only {@link #end} may follow. */
+    /** Shows the consumer that no further record lies before that offset. Only {@link #end} may follow. */
     public void skipTo(long nextOffset) {
         if (!reaches(nextOffset - 1)) {
             openBatch(nextOffset - 1, NONE, 0);

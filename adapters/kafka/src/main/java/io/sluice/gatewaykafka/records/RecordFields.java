@@ -70,7 +70,7 @@ final class RecordFields {
         return (Long.SIZE + 6 - Long.numberOfLeadingZeros(((value << 1) ^ (value >> 63)) | 1)) / 7;
     }
 
-    /** Of a field with its length, which is −1 for null. */
+    /** Returns the size of a field including its length, which is −1 for null. */
     static int fieldBytes(int length) {
         return numberBytes(length) + Math.max(0, length);
     }

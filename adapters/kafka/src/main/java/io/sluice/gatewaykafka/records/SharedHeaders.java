@@ -9,13 +9,14 @@ import java.util.Arrays;
 /**
  * Finds the headers of a record that become headers of its message, so that selectors and other protocols see them.
  *
- * <p>It looks at the last {@link MessageValidator#MAX_HEADERS}, and of a repeated name at the last. The result is
- * within the bounds that every client reads, so no gateway narrows it. <em>Confined to:</em> one thread.
+ * <p>It considers only the last {@link MessageValidator#MAX_HEADERS} headers, and only the last of those with the same
+ * name. The result is within the limits that every client supports, so no gateway has to reduce it. <em>Confined
+ * to:</em> one thread.
  */
 final class SharedHeaders {
     private static final int MAX = MessageValidator.MAX_HEADERS;
     private static final int LENGTHS_BYTES = Short.BYTES + Integer.BYTES;
-    /** It would hide the message from consumers of AMQP 1.0. */
+    /** This header is not shared, since it would hide the message from consumers of AMQP 1.0. */
     private static final byte[] RESERVED = "sluice-subscription".getBytes(StandardCharsets.UTF_8);
 
     private final int[] nameAt = new int[MAX];
@@ -77,7 +78,7 @@ final class SharedHeaders {
                 && RecordFields.isText(in, nameAt[index], bytes);
     }
 
-    /** Of what {@link #write} writes; 0 if no header is shared. */
+    /** Returns the number of bytes that {@link #write} writes, or 0 if no header is shared. */
     int sizeBytes() {
         return chosen == 0 ? 0 : Integer.BYTES + chosenBytes;
     }

@@ -19,7 +19,7 @@ public final class GroupRelay {
 
     private record LoopParts(LoopServices services, RelaySender sender, RelayServer server) {}
 
-    /** Leaves the event for a refusal. */
+    /** Records the event for a refusal. */
     @FunctionalInterface
     public interface Events {
         void report(String tenant, String client, String what);

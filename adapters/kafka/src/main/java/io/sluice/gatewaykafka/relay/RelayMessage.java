@@ -26,13 +26,13 @@ record RelayMessage(Kind kind, CallId call, int from, int totalBytes, byte[] bod
         ASK(true),
         /** Asks for the state of the call, and keeps it alive. */
         POLL(true),
-        /** Asks for a piece of an answer that is {@link #READY}. */
+        /** Asks for a piece of a response that is {@link #READY}. */
         TAKE(true),
         CANCEL(true),
         WORKING(false),
-        /** A large answer waits. */
+        /** A large response waits. */
         READY(false),
-        /** Has a piece of the body of Kafka's answer. */
+        /** Has a piece of the body of Kafka's response. */
         ANSWER(false),
         /** The node does not have the call, or does not coordinate now. Another attempt may succeed. */
         UNKNOWN(false),

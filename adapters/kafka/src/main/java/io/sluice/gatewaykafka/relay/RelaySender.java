@@ -83,7 +83,7 @@ public final class RelaySender {
         /** The request waits behind other large transfers of its tenant. */
         UNSENT,
         SENT,
-        /** A large answer waits at the coordinator. */
+        /** A large response waits at the coordinator. */
         READY,
         /** The attempt has failed, and the next one follows after a pause. */
         LOST
@@ -339,7 +339,7 @@ public final class RelaySender {
             call.stage = Stage.READY;
             awaitTurn(call);
         } else if (hasTurn(call) && call.polled) {
-            // The coordinator still has the answer, so TAKE or a piece was lost.
+            // The coordinator still has the response, so TAKE or a piece was lost.
             transfer(call);
         }
     }

@@ -70,7 +70,7 @@ final class RelayedClient implements KafkaClient, AdapterClient {
         return gateway.isLoggedIn();
     }
 
-    /** Runs the task in the tenant's turn, unless the connection ends before that. */
+    /** Runs the task when fair queuing admits the tenant, unless the connection ends before that. */
     void inTurn(Runnable task) {
         if (gateway.hasEnded()) {
             return;

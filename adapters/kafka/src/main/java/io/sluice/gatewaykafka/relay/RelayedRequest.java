@@ -64,7 +64,7 @@ record RelayedRequest(
         }
     }
 
-    /** Of all its arrays. */
+    /** Returns the number of entries in all arrays of the request. */
     int entryCount() {
         return RequestFields.check(Unpooled.wrappedBuffer(body), api.layout, version);
     }

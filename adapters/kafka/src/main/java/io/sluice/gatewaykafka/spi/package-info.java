@@ -1,4 +1,4 @@
-/** What the node provides for the adapter. */
+/** The services that the node provides to the adapter. */
 @NullMarked
 package io.sluice.gatewaykafka.spi;
 

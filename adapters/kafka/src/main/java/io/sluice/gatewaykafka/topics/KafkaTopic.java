@@ -29,7 +29,7 @@ public final class KafkaTopic {
         this.first = first;
     }
 
-    /** As Kafka's clients know it. */
+    /** Returns the name that Kafka's clients use. */
     public String name() {
         return KafkaNames.topicOf(queue, first.options());
     }
@@ -38,12 +38,12 @@ public final class KafkaTopic {
         return queue;
     }
 
-    /** New when the topic is made again. An import or an undone deletion keeps it. */
+    /** New when the topic is recreated. An import or an undone deletion keeps it. */
     public long id() {
         return first.lastingId();
     }
 
-    /** The {@link #id} as Kafka's clients know it. */
+    /** Returns the {@link #id} as the UUID that Kafka's clients use. */
     public UUID uuid() {
         return uuid(id());
     }

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configs of a topic. Labels hold what a client has set. The stream's options decide on retention and compaction,
- * so they win where the admin API has changed them since. Immutable.
+ * The configs of a topic. The stream's labels store the values that a client has set. The stream's options determine
+ * retention and compaction, so they take precedence where the admin API has changed them since. Immutable.
  */
 public final class TopicConfigs {
-    /** A topic has no bound on its number of records, but a stream needs some bound. */
+    /** A topic has no limit on its number of records, but a stream needs some limit. */
     private static final long ENDLESS_MESSAGES = 1_000_000_000_000L;
 
     /** The {@code maxMessages} of a stream that names none. */
@@ -28,7 +28,7 @@ public final class TopicConfigs {
     /** The greatest value of an option. */
     private static final long MAX = 1_000_000_000_000_000L;
 
-    /** A stream refuses a batch above its bound, where Kafka keeps its newest segment in any case. */
+    /** A stream refuses a batch above its size limit, whereas Kafka always keeps its newest segment. */
     private static final long MAX_SEGMENT_BYTES = 16 << 20;
 
     private final QueueOptions options;
@@ -57,7 +57,7 @@ public final class TopicConfigs {
         return value(KafkaConfig.COMPRESSION_TYPE).equals("zstd");
     }
 
-    /** Of one batch as it is sent. */
+    /** Returns the size limit of one batch as it is sent. */
     public int maxMessageBytes() {
         return (int) number(KafkaConfig.MAX_MESSAGE_BYTES);
     }
@@ -66,7 +66,7 @@ public final class TopicConfigs {
         return Long.parseLong(value(config));
     }
 
-    /** The value in force. */
+    /** Returns the effective value. */
     public String value(KafkaConfig config) {
         return switch (config) {
             case CLEANUP_POLICY -> policy();
@@ -91,10 +91,10 @@ public final class TopicConfigs {
     }
 
     /**
-     * What makes the stream of a new topic.
+     * Returns the settings for the stream of a new topic.
      *
      * @param overrides valid values by key
-     * @param mark differs for each request, so that only one of several equal requests makes the topic
+     * @param mark differs for each request, so that only one of several equal requests creates the topic
      */
     public static QueueAdmin.Settings ofNew(String topic, int partitions, Map<String, String> overrides, String mark) {
         TopicConfigs wanted = labelledWith(overrides);
@@ -109,11 +109,11 @@ public final class TopicConfigs {
         return new QueueAdmin.Settings(set, marked);
     }
 
-    /** What gives the stream exactly these overrides. */
+    /** Returns the settings that give the stream exactly these overrides. */
     public QueueAdmin.Settings changeTo(Map<String, String> overrides) {
         TopicConfigs wanted = labelledWith(overrides);
         Map<String, Object> set = wanted.derivedOptions();
-        // The admin API may have set a bound below a segment. It stays until a client changes the retention.
+        // The admin API may have set a limit below a segment. It stays until a client changes the retention.
         long maxBytes = options.get(QueueOption.MAX_BYTES);
         if (wanted.labelledNumber(KafkaConfig.RETENTION_BYTES) == maxBytes
                 && maxBytes != maxBytes(policy())
@@ -174,7 +174,7 @@ public final class TopicConfigs {
                 Math.min(labelledNumber(KafkaConfig.SEGMENT_BYTES), MAX_SEGMENT_BYTES));
     }
 
-    /** As an option, 0 means no bound. */
+    /** Converts a retention to the value of an option, in which 0 means no limit. */
     private static long bound(String policy, long retention, long min) {
         return retention < 0 || retention == MAX || !policy.contains("delete") ? 0 : Math.max(min, retention);
     }

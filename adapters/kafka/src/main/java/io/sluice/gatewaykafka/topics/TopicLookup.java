@@ -17,9 +17,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the topics of one client in one picture of its tenant. Make one for each request. */
+/** Finds the topics of one client in one view of its tenant. Create one for each request. */
 public final class TopicLookup {
-    /** The queue whose labels hold the broker configs of its group. It is no topic. */
+    /** The queue whose labels store the broker configs of its group. It is not a topic. */
     public static final String BROKER_CONFIGS = "__broker_configs";
 
     private final @Nullable TenantView tenant;
@@ -32,7 +32,7 @@ public final class TopicLookup {
 
     /** A topic, or else Kafka's error with its cause. */
     public record Found(@Nullable KafkaTopic topic, KafkaError error, String message) {
-        /** For a request to a coordinator, where an invalid topic counts as missing. */
+        /** Returns a partition's error for a request to a coordinator, in which an invalid topic counts as missing. */
         public KafkaError errorOf(int partition) {
             boolean missing = topic == null
                     ? error == KafkaError.INVALID_TOPIC_EXCEPTION
@@ -56,7 +56,7 @@ public final class TopicLookup {
                 : tenant.limits().messageBytes();
     }
 
-    /** A client without the permission does not learn whether the topic exists. */
+    /** Finds a topic. The result does not reveal whether it exists to a client without the permission. */
     public Found find(String name, TopicAccess access) {
         if (!KafkaNames.isTopic(name)) {
             return invalid("the topic's name is not valid: use 1 to 249 of A-Z a-z 0-9 . _ -, but not '.' or '..'");

@@ -8,7 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The number of each producer's transaction, as one connection was last told. <em>Confined to:</em> its event loop. */
+/**
+ * The number of each producer's transaction, as it was last reported to one connection. <em>Confined to:</em> the
+ * connection's event loop.
+ */
 final class KnownTransactions {
     /** A forgotten number costs its client one retry. */
     private static final int MAX_WRITERS = 64;

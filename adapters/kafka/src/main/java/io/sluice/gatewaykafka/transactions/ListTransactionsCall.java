@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ListTransactions. Clients ask every broker and join the answers, so only the coordinator lists.
- * <em>Confined to:</em> one event loop.
+ * One ListTransactions. Clients ask every broker and join the responses, so only the coordinator lists. <em>Confined
+ * to:</em> one event loop.
  */
 final class ListTransactionsCall {
     private static final int ROW_BYTES = 128;
 
-    /** Of the matcher in one turn of the event loop: about a millisecond. */
+    /** The limit on the matcher's steps in one task of the event loop, which take about a millisecond. */
     private static final int MAX_STEPS = 200_000;
 
     private final KafkaClient client;
@@ -91,7 +91,7 @@ final class ListTransactionsCall {
                 () -> end(KafkaError.COORDINATOR_LOAD_IN_PROGRESS));
     }
 
-    /** Rows are charged before the pattern is tried, since that may take many turns. */
+    /** Adds a page's rows. They are charged before the pattern is matched, since matching may take many tasks. */
     private void take(GroupView home, TransactionPage page) {
         ArrayDeque<String> untried = new ArrayDeque<>();
         for (TransactionPage.Row row : page.rows()) {

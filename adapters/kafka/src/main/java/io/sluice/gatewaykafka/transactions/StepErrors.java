@@ -21,7 +21,7 @@ public final class StepErrors {
             case DONE -> KafkaError.NONE;
             case AGAIN -> KafkaError.CONCURRENT_TRANSACTIONS;
             case FENCED -> fenced;
-            // The one error after which Java, librdkafka and franz-go all abort and go on.
+            // The one error after which Java, librdkafka and franz-go all abort and continue.
             case TIMED_OUT -> isKafkaStreams(client) ? fenced : KafkaError.UNKNOWN_PRODUCER_ID;
             case UNKNOWN_PRODUCER -> KafkaError.INVALID_PRODUCER_ID_MAPPING;
             case WRONG_STATE -> KafkaError.INVALID_TXN_STATE;
@@ -59,7 +59,7 @@ public final class StepErrors {
                 : of(client, status, KafkaError.INVALID_PRODUCER_EPOCH);
     }
 
-    /** Kafka Streams replaces a fenced producer and goes on. Any other error of a commit ends its thread. */
+    /** Kafka Streams replaces a fenced producer and continues. Any other error of a commit ends its thread. */
     private static boolean isKafkaStreams(KafkaClient client) {
         return client.clientId().contains("-StreamThread-");
     }

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 
 /** Serves InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn and EndTxn. */
 public final class TransactionRequests {
-    // The first versions that know PRODUCER_FENCED.
+    // The first versions that support PRODUCER_FENCED.
     private static final int INIT_NAMES_FENCING = 4;
     private static final int OTHERS_NAME_FENCING = 2;
 
@@ -47,7 +47,7 @@ public final class TransactionRequests {
 
     private TransactionRequests() {}
 
-    /** @param ids makes producer ids */
+    /** @param ids creates producer ids */
     public static Map<KafkaApi, KafkaHandler> open(LongSupplier ids) {
         return Map.of(
                 KafkaApi.INIT_PRODUCER_ID,
@@ -106,7 +106,7 @@ public final class TransactionRequests {
         List<AddedTopic> topics = in.list("v3AndBelowTopics", () -> readTopic(in, lookup, partitions));
         for (AddedTopic topic : topics) {
             if (topic.errors.containsValue(KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) {
-                // Java's producer repeats this request in silence, and asks for no metadata that would make the topic.
+                // Java's producer repeats this request silently, and requests no metadata that would create the topic.
                 request.client()
                         .report("a transaction waits for a topic or partition that does not exist: create it, or"
                                 + " restart the producer");

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers any call with one error, by its {@link CallLayout} alone. Where the answer has an error for each of its
+ * Responds to any call with one error, by its {@link CallLayout} alone. Where the response has an error for each of its
  * entries rather than for the whole, it repeats the entries of the request.
  */
 public final class CallRefusal {
@@ -70,7 +70,7 @@ public final class CallRefusal {
         return field.name().endsWith("rrorCode");
     }
 
-    /** The first text or number of an entry identifies it, although request and answer may name that differently. */
+    /** The first text or number of an entry identifies it, although request and response may name that differently. */
     private static boolean repeatName(Field field, Object asked, ResponseWriter out) {
         Object first = asked instanceof Map<?, ?> values ? first(values) : asked;
         if (field.type() == Field.Type.STRING && first instanceof String text) {

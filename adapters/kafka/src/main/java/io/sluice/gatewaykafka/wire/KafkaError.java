@@ -86,7 +86,10 @@ public enum KafkaError {
         this.code = code;
     }
 
-    /** For a refusal that concerns a topic or a partition. Clients retry those that pass. */
+    /**
+     * Returns the error for a refusal that concerns a topic or a partition. Temporary refusals get errors that clients
+     * retry.
+     */
     public static KafkaError of(ErrorCode code) {
         return switch (code) {
             case BAD_FRAME -> INVALID_REQUEST;

@@ -111,7 +111,7 @@ public final class KafkaReader {
         }
     }
 
-    /** Of all arrays so far. */
+    /** Returns the number of entries in all arrays that were read so far. */
     public int entryCount() {
         return entryCount;
     }
@@ -125,7 +125,7 @@ public final class KafkaReader {
         return count;
     }
 
-    /** Of an array or of bytes, which need not have arrived yet; -1 for null. */
+    /** Reads the length of an array or of bytes, whose content need not have arrived yet; -1 for null. */
     public int length() {
         return flexible ? varint() - 1 : int32();
     }

@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the fields of one answer to a buffer. Throws {@link MalformedRequest} if the answer cannot be written. */
+/**
+ * Appends the fields of one response to a buffer. Throws {@link MalformedRequest} if the response cannot be written.
+ */
 final class KafkaWriter {
     private final ByteBuf out;
     private final boolean flexible;

@@ -32,7 +32,7 @@ public final class RequestFields {
         this.cursor = new FieldCursor(fields, version, this::skip);
     }
 
-    /** Whether the body of an answer has such an error code, for the whole or for a part. */
+    /** Whether the body of a response has such an error code, for the whole or for a part. */
     static boolean hasError(ByteBuf response, CallLayout layout, int version, IntPredicate wanted) {
         IntStream.Builder codes = IntStream.builder();
         new RequestFields(response, layout, layout.response, version, codes).cursor.passRest();

@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the body of an answer by the names of its {@link CallLayout}. Name the fields in the order of the table. Those
- * in between get their defaults, and one that this version lacks is left out. Where this version allows no null, it is
- * written as empty. Throws {@link MalformedRequest} if the answer cannot be written.
+ * Writes the body of a response by the names of its {@link CallLayout}. Name the fields in the order of the table.
+ * Those in between get their defaults, and one that this version lacks is left out. Where this version allows no null,
+ * it is written as empty. Throws {@link MalformedRequest} if the response cannot be written.
  */
 public final class ResponseWriter {
     /** A larger body of another node is not searched for errors. */

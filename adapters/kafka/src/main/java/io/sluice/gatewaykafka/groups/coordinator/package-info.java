@@ -1,4 +1,4 @@
-/** Holds the consumer groups that this node coordinates, each on one event loop, and stores them as session states. */
+/** Runs the consumer groups that this node coordinates, each on one event loop, and stores them as session states. */
 @NullMarked
 package io.sluice.gatewaykafka.groups.coordinator;
 

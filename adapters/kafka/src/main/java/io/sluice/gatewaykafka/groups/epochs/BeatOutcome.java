@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a {@link MemberBeat}. Immutable.
+ * The response to a {@link MemberBeat}. Immutable.
  *
  * @param assignment all partitions that the member may use; null if it was refused or has left
  */
@@ -20,7 +20,7 @@ public record BeatOutcome(
         return new BeatOutcome(error, message, null, 0, 0, null);
     }
 
-    /** For a member that the group does not have. Clients join again after the error. */
+    /** Returns the response for a member that the group does not have. Clients rejoin after the error. */
     public static BeatOutcome ofStranger(MemberBeat beat) {
         return beat.epoch() < 0
                 ? left(beat)

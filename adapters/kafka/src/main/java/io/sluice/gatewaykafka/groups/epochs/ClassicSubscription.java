@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param owned what a cooperative member still uses while it joins; an eager one has released everything
  */
 record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned) {
-    /** Of one subscription or assignment. */
+    /** The size limit of one subscription or assignment. */
     static final int MAX_BYTES = 256 << 10;
 
     /** The version, the count of topics, and the length of the user data. */
@@ -53,9 +53,10 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
     }
 
     /**
-     * Null if it is malformed or too large, or has user data that the assignor may need. No coordinator can make those.
+     * Returns the partitions of an assignment. Returns null if it is malformed or too large, or has user data that the
+     * assignor may need, since a coordinator cannot produce such data.
      *
-     * @param assignor the one that will get the member's next assignment
+     * @param assignor the assignor that will get the member's next assignment
      */
     static @Nullable Map<String, List<Integer>> readAssignment(ByteBuffer assignment, String assignor) {
         ByteBuf in = Unpooled.wrappedBuffer(assignment);
@@ -78,12 +79,15 @@ record ClassicSubscription(List<String> topics, Map<String, List<Integer>> owned
         return bytes;
     }
 
-    /** An upper bound for what {@link #write} makes of a subscription, beside its assignment. */
+    /** Returns an upper bound for the size of a subscription in {@link #write}, without its assignment. */
     static long topicsBytes(TopicInterest interest) {
         return FRAME_BYTES + interest.nameChars + (long) Short.BYTES * interest.names.size();
     }
 
-    /** An upper bound for what {@link #writeAssignment} makes of so many partitions of the subscription's topics. */
+    /**
+     * Returns an upper bound for the size of that many partitions of the subscription's topics in
+     * {@link #writeAssignment}.
+     */
     static long assignmentBytes(TopicInterest interest, int partitionCount) {
         long topicCount = Math.min(partitionCount, interest.names.size());
         return FRAME_BYTES

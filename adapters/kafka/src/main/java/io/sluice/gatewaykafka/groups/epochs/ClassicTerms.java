@@ -5,7 +5,7 @@ import io.sluice.protocol.TextHeap;
 import java.util.List;
 
 /**
- * What a classic member has beside its {@link MemberDetails}. Immutable.
+ * The settings that a classic member has in addition to its {@link MemberDetails}. Immutable.
  *
  * @param protocols the names of its assignors, the preferred one first
  */
@@ -18,7 +18,7 @@ record ClassicTerms(int sessionTimeoutMs, List<String> protocols) {
                 profile.sessionTimeoutMs(), List.copyOf(profile.protocols().keySet()));
     }
 
-    /** The one that the member is told to use in a group with epochs. */
+    /** Returns the assignor that JoinGroup names to the member in a group with member epochs. */
     String assignor() {
         return protocols.get(0);
     }

@@ -46,7 +46,9 @@ final class EpochEntries {
 
     private EpochEntries() {}
 
-    /** The entries of these members and subscriptions, made on demand. Those that are gone have an empty value. */
+    /**
+     * Returns the entries of these members and subscriptions, each encoded on demand. Removed ones have an empty value.
+     */
     static Map<String, Supplier<String>> of(
             EpochHost host, EpochRoster roster, Set<String> memberIds, Set<String> interestKeys) {
         boolean extended = host.allows(FormatFeature.GRANT_EPOCHS) || roster.classicCount > 0;

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group, their subscriptions, and the partitions that they hold.
+ * The members of a group, their subscriptions, and the partitions that they own.
  *
- * <p><em>Invariants:</em> at most one member holds a partition, as assigned or as revoking.
+ * <p><em>Invariants:</em> at most one member owns a partition, as assigned or as revoking.
  */
 final class EpochRoster {
     /** The greatest that any member has had. */
@@ -72,7 +72,7 @@ final class EpochRoster {
         partitions.forEach(each -> held.put(each, grantEpoch));
     }
 
-    /** Whether the member has held the partition without a break since that epoch. */
+    /** Returns whether the member has owned the partition without a break since that epoch. */
     boolean holdsSince(EpochMember member, AssignedPartition partition, int sinceEpoch) {
         return (member.assigned.contains(partition) || member.revoking.contains(partition))
                 && held.getOrDefault(partition, member.epoch) <= sinceEpoch;
@@ -113,7 +113,7 @@ final class EpochRoster {
         }
     }
 
-    /** Frees the partitions that the member was told to release. */
+    /** Frees the partitions that the member was asked to release. */
     void release(EpochMember member) {
         member.revoking.forEach(held::remove);
         member.revoking = Set.of();
@@ -127,7 +127,7 @@ final class EpochRoster {
         changedMembers.add(member.id());
     }
 
-    /** Takes away what the member should not have. Returns false if there is nothing. */
+    /** Begins to revoke the member's partitions that are outside its target. Returns false if there are none. */
     boolean revoke(EpochMember member) {
         if (member.target.containsAll(member.assigned)) {
             return false;

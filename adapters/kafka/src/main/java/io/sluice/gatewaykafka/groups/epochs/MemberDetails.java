@@ -4,7 +4,7 @@ import io.sluice.gatewaykafka.groups.members.MemberProfile;
 import io.sluice.protocol.TextHeap;
 import org.jspecify.annotations.Nullable;
 
-/** What a member says of itself beside its subscription. */
+/** The properties that a member reports about itself, other than its subscription. */
 public record MemberDetails(
         String clientId,
         String clientHost,

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the classic members of a group, with all partitions that they may use, into a roster and back. */
 final class ProtocolChange {
-    /** Bounds the time for which a change blocks its event loop. */
+    /** Limits the time for which a change blocks its event loop. */
     static final int MAX_BYTES = 1 << 20;
 
-    /** Of a group that becomes classic. The rest of its limit is left for the user data that its members will bring. */
+    /**
+     * The heap limit of a group that becomes classic. The rest of a group's limit is left for its members' user data.
+     */
     private static final int MAX_CLASSIC_BYTES = GroupMembership.MAX_BYTES / 2;
 
-    /** Of a subscription whose member has not shown its permissions yet. */
+    /** The access of a subscription whose member has not sent a request with its permissions yet. */
     private static final String UNKNOWN_ACCESS = "";
 
     /** The outcome of {@link #toRoster}. */
@@ -101,9 +103,10 @@ final class ProtocolChange {
     }
 
     /**
-     * Null until only classic members are left, which have nothing to release and know the same generation. Older
-     * cooperative assignors take the partitions of a member with a lower generation for free. Also null while the
-     * classic group would be too large for its limit or for the heap account.
+     * Returns the members for a classic group. Returns null until only classic members are left, which have nothing to
+     * release and have the same generation. That is needed because older cooperative assignors treat the partitions of
+     * a member with a lower generation as unowned. Also returns null while the classic group would be too large for its
+     * limit or for the heap account.
      */
     static @Nullable MemberHandover toClassic(EpochMembership group) {
         EpochRoster roster = group.roster;
@@ -124,7 +127,10 @@ final class ProtocolChange {
                 : null;
     }
 
-    /** A member that this coordinator has not heard may owe a SyncGroup to the former one. */
+    /**
+     * Returns whether the member can be handed over. One that has sent nothing to this coordinator may still have a
+     * SyncGroup due from the former coordinator.
+     */
     private static boolean isReady(EpochMember member, EpochRoster roster) {
         return member.epoch == roster.generation
                 && member.heard
@@ -146,7 +152,7 @@ final class ProtocolChange {
                 + TextHeap.bytes(member.identity.instanceId());
     }
 
-    /** The metadata stand in until the member joins again. */
+    /** Converts a member for the classic group. The generated metadata are a substitute until the member rejoins. */
     private static MemberHandover.Member handOver(EpochMember member, EpochHost host) {
         ClassicTerms terms = Objects.requireNonNull(member.classic);
         Map<String, List<Integer>> assigned = assignedByName(member, host);

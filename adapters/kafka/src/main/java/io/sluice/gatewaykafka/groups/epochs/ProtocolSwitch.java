@@ -28,10 +28,13 @@ import java.util.function.Supplier;
  * that waits removes its predecessor, whose partitions nobody would read meanwhile. <em>Confined to:</em> one thread.
  */
 public final class ProtocolSwitch {
-    /** After a change, or an attempt at one, the next attempt waits a millisecond for so many bytes that were read. */
+    /**
+     * After a change, or an attempt at one, the next attempt waits a millisecond for each this many bytes that were
+     * read.
+     */
     private static final int READ_BYTES_PER_MS = 1_024;
 
-    /** It also waits a millisecond for so many names that were looked up. */
+    /** The next attempt also waits a millisecond for each this many names that were looked up. */
     private static final int NAMES_PER_MS = 10;
 
     private static final String TOO_EARLY = "not all nodes know mixed groups yet: " + FormatVersion.REMEDY;

@@ -10,18 +10,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the time, heap and stack that RE2/J takes for a pattern, since it has no such limits itself.
+ * Limits the time, heap and stack that RE2/J takes for a pattern, since it has no such limits itself.
  *
- * <p>The checks of the text do not parse it. They also count what only looks like a repetition, a class or a flag, for
- * example within {@code \Q…\E}. So they can be too strict, but no quoting hides anything from them.
+ * <p>The checks of the text do not parse it. They also count text that only looks like a repetition, a class or a flag,
+ * for example within {@code \Q…\E}. So they can be too strict, but no quoting hides anything from them.
  */
 final class Re2Limits {
     private static final int MAX_CHARS = 1_024;
 
-    /** Bounds the steps for each character of a name, and the depth of the matcher's recursion. */
+    /** Limits the steps for each character of a name, and the depth of the matcher's recursion. */
     private static final int MAX_INSTRUCTIONS = 2_048;
 
-    /** Of the estimate before compiling. The compiler writes each repetition out, so nested ones multiply. */
+    /**
+     * The limit on the size that is estimated before compiling. The compiler writes each repetition out, so nested ones
+     * multiply.
+     */
     private static final int MAX_EXPANDED_CHARS = 20_000;
 
     /** Up to this estimate, the compiler's recursion fits into half of an event loop's stack. */
@@ -30,7 +33,7 @@ final class Re2Limits {
     /** The compiler takes up to 750 bytes of stack for each optional repetition, and counts reach 1,000. */
     private static final int DEEP_STACK_BYTES = 4 << 20;
 
-    /** Each thread of the matcher has room for the positions of all capturing groups. */
+    /** Limits the heap, since each thread of the matcher stores the positions of all capturing groups. */
     private static final int MAX_GROUPS = 32;
 
     /** Each one is copied and sorted, with up to 700 ranges. */

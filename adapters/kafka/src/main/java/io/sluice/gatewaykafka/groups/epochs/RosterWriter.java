@@ -42,7 +42,7 @@ final class RosterWriter {
     private Future<Void> current = Future.succeededFuture();
     private @Nullable Promise<Void> next;
 
-    /** What the store has. */
+    /** The kind of entries that the store contains. */
     private enum Content {
         /** The entries of another coordinator or protocol, which the first change replaces. */
         INHERITED,

@@ -175,7 +175,10 @@ final class TargetAssignment {
         return moved;
     }
 
-    /** At most so many subscribers, since no more can get one of so many partitions. */
+    /**
+     * Returns the {@code count} subscribers with the fewest partitions. No more than that can get one of {@code count}
+     * partitions.
+     */
     private NavigableSet<Integer> leastLoaded(Pool pool, int count) {
         NavigableSet<Integer> min = new TreeSet<>(byLoad);
         int bound = count == 0 ? 0 : Integer.MAX_VALUE;

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A subscription and the topics that it covers. Members with the same subscription and permissions share one. */
 final class TopicInterest {
-    /** For a topic's entries here, and in a search that is under way. */
+    /** The heap of a topic's entries here, and in a search that is in progress. */
     static final int TOPIC_BYTES = 200;
 
     private static final int BASE_BYTES = 600;
     private static final int NAME_BYTES = 56;
     private static final int KEY_BYTES = 16;
 
-    /** Of the matcher in one heartbeat: a few milliseconds. */
+    /** The limit on the matcher's steps in one heartbeat, which take a few milliseconds. */
     private static final int MAX_STEPS = 1_000_000;
 
     private static final int STEPS_OF_A_TOPIC = 200;
@@ -73,7 +73,10 @@ final class TopicInterest {
         return matcher;
     }
 
-    /** Takes a bounded step of the search for its topics, if these may have changed. Returns them at its end. */
+    /**
+     * Continues the search for the subscription's topics by a limited step, if they may have changed. Returns the
+     * topics when the search ends, else null.
+     */
     @Nullable
     Map<Long, Integer> search(TopicCatalog catalog) {
         TopicPattern compiled = matcher();

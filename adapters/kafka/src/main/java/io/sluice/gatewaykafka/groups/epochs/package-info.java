@@ -1,4 +1,4 @@
-/** The members of one consumer group with {@code group.protocol=consumer}. It knows no socket, clock or log. */
+/** The members of one consumer group with {@code group.protocol=consumer}. It uses no socket, clock or log. */
 @NullMarked
 package io.sluice.gatewaykafka.groups.epochs;
 

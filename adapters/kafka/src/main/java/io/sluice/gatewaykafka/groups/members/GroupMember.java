@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One member, with the requests that it has open. */
 final class GroupMember {
-    /** With its id, which has a bounded length. */
+    /** The heap of a member with its id, whose length is limited. */
     static final int HEAP_BYTES = 750;
 
     final MemberIdentity identity;
@@ -18,16 +18,18 @@ final class GroupMember {
     ByteBuffer assignment = ByteBuffer.allocate(0);
     final MemberDeadline session = new MemberDeadline();
 
-    /** It has not asked for the assignment of this generation yet. */
+    /** Whether the member has yet to request the assignment of this generation. */
     boolean owesSync;
 
     /** Its latest JoinGroup or SyncGroup was refused for lack of heap. */
     boolean waitsForHeap;
 
-    /** It was stored without its metadata, so no leader can assign to it until it joins again. */
+    /** Whether the member was stored without its metadata, so that no leader can assign to it until it rejoins. */
     boolean lacksMetadata;
 
-    /** It is known only from the store. The former coordinator may have given its instance a newer id. */
+    /**
+     * Whether the member was only loaded from the store. The former coordinator may have given its instance a newer id.
+     */
     boolean inherited;
 
     private @Nullable Promise<JoinOutcome> joining;
@@ -56,7 +58,7 @@ final class GroupMember {
         return joining != null;
     }
 
-    /** A client sends no heartbeats while it waits for an answer. */
+    /** A client sends no heartbeats while it waits for a response. */
     boolean hasTimedOut() {
         return joining == null && syncing == null && session.hasExpired();
     }

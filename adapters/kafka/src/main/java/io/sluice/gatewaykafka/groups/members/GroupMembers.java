@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The members of one consumer group, by either of Kafka's protocols. <em>Confined to:</em> one thread. */
 public interface GroupMembers {
-    /** @param generation or member epoch; negative from a client that is no member */
+    /**
+     * Checks whether the client may commit the offsets.
+     *
+     * @param generation the generation or member epoch; negative from a client that is not a member
+     */
     KafkaError admitCommit(MemberIdentity who, int generation, List<CommittedOffset> offsets);
 
     boolean has(String memberId);
@@ -20,13 +24,13 @@ public interface GroupMembers {
     Future<List<KafkaError>> remove(List<MemberIdentity> leavers);
 
     /**
-     * Lets time pass, and expels the members that are silent or late.
+     * Advances the time, and expels the members that are silent or late.
      *
-     * @param held whether Sluice holds back the requests of the member with that id
+     * @param held whether the connection of the member with that id is held
      */
     void pass(long elapsedMs, Predicate<String> held);
 
-    /** Answers all open requests with the error. */
+    /** Completes all open requests with the error. */
     void close(KafkaError error);
 
     GroupPhase phase();
@@ -36,7 +40,7 @@ public interface GroupMembers {
 
     ConsumerGroupEntries.Head head();
 
-    /** Which of these topics the members subscribe to; null if they are no consumers. */
+    /** Returns those of the topics to which the members subscribe, or null if the members are not consumers. */
     @Nullable
     Set<String> subscribedAmong(Set<String> topics);
 

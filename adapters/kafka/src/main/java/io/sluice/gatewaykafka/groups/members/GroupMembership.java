@@ -16,25 +16,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits and expels the members of one consumer group, and leads them through rebalances. Metadata and assignments are
- * opaque, so eager and cooperative members differ only in what their clients do.
+ * Admits and expels the members of one consumer group with the classic protocol, and leads them through rebalances.
+ * Metadata and assignments are opaque, so eager and cooperative members differ only in what their clients do.
  *
- * <p><em>Invariants:</em> each request is answered once. No member gets an assignment before its generation is stored.
- * Time passes only in {@link #pass}. Listeners of answers must not call back. <em>Confined to:</em> one thread.
+ * <p><em>Invariants:</em> each request gets one response. No member gets an assignment before its generation is stored.
+ * Time passes only in {@link #pass}. Listeners of responses must not call back. <em>Confined to:</em> one thread.
  */
 public final class GroupMembership implements GroupMembers {
 
     public static final int MAX_MEMBERS = 2_000;
 
-    /** An empty group waits so long after each new member, so that members which start together rebalance once. */
+    /** An empty group waits this long after each new member, so that members which start together rebalance once. */
     public static final int GATHER_MS = 500;
 
-    /** Of the heap for its members. */
+    /** The limit on the heap of a group's members. */
     public static final int MAX_BYTES = 8 << 20;
 
     private static final int MAX_NAME_CHARS = 128;
 
-    /** A member may grow so far without room in the heap account, so that running groups can still rebalance. */
+    /** A member may grow to this size even if the tenant lacks heap, so that running groups can still rebalance. */
     private static final int SMALL_MEMBER_BYTES = 2_048;
 
     private final Host host;
@@ -51,7 +51,7 @@ public final class GroupMembership implements GroupMembers {
     /** A generation ended before members got their assignments, so these are not shown. */
     private boolean interrupted;
 
-    /** What a group needs of its coordinator. */
+    /** The services that a coordinator provides to a group. */
     public interface Host {
         /** Replaces the stored members. If that fails, the coordinator must {@link #close} the group. */
         Future<Void> store(ConsumerGroupEntries.Head head, Map<String, String> members);
@@ -59,7 +59,7 @@ public final class GroupMembership implements GroupMembers {
         /** The other protocol stores the group from now on, so no failed {@link #store} may be repeated. */
         void abandonStores();
 
-        /** Returns false if the heap account has no room. */
+        /** Charges heap, or returns false if the heap account refuses it. */
         boolean reserve(long bytes);
 
         /** Never returns the same twice. */
@@ -170,7 +170,7 @@ public final class GroupMembership implements GroupMembers {
         return KafkaError.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    /** For a classic member that has none. */
+    /** Creates an id for a classic member that has none. */
     public static String newId(Host host, MemberIdentity who, MemberProfile profile) {
         String name = Objects.requireNonNullElse(who.instanceId(), profile.clientId());
         StringBuilder id = new StringBuilder();
@@ -187,7 +187,7 @@ public final class GroupMembership implements GroupMembers {
     }
 
     private Future<JoinOutcome> rejoin(GroupMember member, MemberProfile profile) {
-        // A leader joins a stable group again when it wants to assign anew, for example for new partitions.
+        // A leader rejoins a stable group to start a new assignment, for example for new partitions.
         boolean missedResponse = profile.hasProtocolsOf(member.profile)
                 && (table.phase == GroupPhase.ASSIGNING
                         || table.phase == GroupPhase.STABLE && !member.id().equals(table.leaderId));
@@ -198,8 +198,9 @@ public final class GroupMembership implements GroupMembers {
     }
 
     /**
-     * A static member has restarted. A leader is told that it still leads, since only leaders watch for new partitions.
-     * Older clients cannot be told to skip the assignment, so a stable group ignores what they send.
+     * Replaces a static member that has restarted. A leader stays the leader, since only leaders watch for new
+     * partitions. Older clients cannot be asked to skip the assignment, so a stable group ignores the one that they
+     * send.
      */
     private Future<JoinOutcome> replace(GroupMember former, GroupMember member) {
         table.remove(former, KafkaError.FENCED_INSTANCE_ID);

@@ -4,7 +4,7 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import java.util.List;
 
 /**
- * The answer to a JoinGroup. Only the leader gets the members. Immutable.
+ * The response to a JoinGroup. Only the leader gets the members. Immutable.
  *
  * @param skipsAssignment the member leads a stable group, whose assignment stays
  */

@@ -13,11 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Stores the members of a group, so that the next coordinator goes on without a rebalance.
+ * Stores the members of a group, so that the next coordinator continues without a rebalance.
  *
  * <p>Each member is one entry, in Base64: {@code i32 generation, u8 whole, u8 leader, text protocol, u8 static, [text
- * instanceId], text clientId, text clientHost, i32 sessionTimeoutMs, i32 rebalanceTimeoutMs, i32 count}, then {@code
- * text name, bytes metadata} for each protocol, and {@code bytes assignment}. Texts and bytes begin with an i32 length.
+ * instanceId], text clientId, text clientHost, i32 sessionTimeoutMs, i32 rebalanceTimeoutMs, i32 count}, then
+ * {@code text name, bytes metadata} for each protocol, and {@code bytes assignment}. Texts and bytes begin with an i32
+ * length.
  *
  * <p>The entries may take several commands. Unless all are whole and of the head's generation, the group rebalances.
  */

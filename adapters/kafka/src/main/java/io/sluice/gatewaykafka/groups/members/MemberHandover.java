@@ -10,7 +10,7 @@ import java.util.List;
  * @param greatestEpoch no later generation or epoch may repeat it
  */
 public record MemberHandover(int generation, int greatestEpoch, List<Member> members) {
-    /** @param heard false if it is known only from the store */
+    /** @param heard false if the member was only loaded from the store */
     public record Member(MemberIdentity identity, MemberProfile profile, ByteBuffer assignment, boolean heard) {}
 
     /** The heap of a member in a classic group, without its texts. Each protocol has metadata of that size. */
@@ -20,7 +20,7 @@ public record MemberHandover(int generation, int greatestEpoch, List<Member> mem
                 + assignmentBytes;
     }
 
-    /** Of the subscriptions and assignments that a change of the protocol must read. */
+    /** Returns the size of the subscriptions and assignments that a change of the protocol must read. */
     public long sizeBytes() {
         return members.stream()
                 .mapToLong(each -> (long) each.profile.metadata().remaining() + each.assignment.remaining())

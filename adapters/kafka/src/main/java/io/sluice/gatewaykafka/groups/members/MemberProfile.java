@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a member says of itself when it joins. Immutable, and nobody moves the positions of its buffers.
+ * The properties that a member reports when it joins. Immutable, and the positions of its buffers must not be moved.
  *
  * @param protocols the opaque metadata for each protocol that it supports, the preferred one first
  */
@@ -25,7 +25,10 @@ public record MemberProfile(
         return sessionTimeoutMs >= MIN_SESSION_MS && sessionTimeoutMs <= MAX_SESSION_MS;
     }
 
-    /** Of its preferred protocol, or empty. A consumer names the same topics and partitions for each protocol. */
+    /**
+     * Returns the metadata of the preferred protocol, or an empty buffer. A consumer names the same topics and
+     * partitions for each protocol.
+     */
     public ByteBuffer metadata() {
         return protocols.values().stream()
                 .findFirst()

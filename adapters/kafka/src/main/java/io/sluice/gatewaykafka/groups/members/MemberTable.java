@@ -22,7 +22,7 @@ final class MemberTable {
     /** The greatest epoch that a member had before the group became classic. */
     int formerEpoch;
 
-    /** It was stored in part, so until its next generation nobody knows which partitions its members use. */
+    /** Whether the group was stored in part, so that its members' partitions are unknown until its next generation. */
     boolean hasUnknownOwners;
 
     String protocolType = "";

@@ -4,20 +4,23 @@ import io.sluice.gatewaykafka.wire.KafkaError;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The ids that clients were told to join with, each for a session timeout. <em>Confined to:</em> one thread. */
+/**
+ * The member ids that were offered to clients for their next JoinGroup, each valid for a session timeout. <em>Confined
+ * to:</em> one thread.
+ */
 public final class OfferedIds {
-    /** For each offer. */
+    /** The heap of each offer. */
     public static final int HEAP_BYTES = GroupMember.HEAP_BYTES;
 
     private final Map<String, Long> expiryMsById = new HashMap<>();
     private long nowMs;
 
-    /** Whether a group with so many members may take or invite a further one. */
+    /** Returns whether a group with that many members may admit another one, or offer it an id. */
     public boolean hasRoom(int memberCount) {
         return memberCount + expiryMsById.size() < GroupMembership.MAX_MEMBERS;
     }
 
-    /** Returns the answer that carries the offer. */
+    /** Returns the response that carries the offer. */
     public JoinOutcome offer(String id, MemberProfile profile) {
         expiryMsById.put(id, nowMs + profile.sessionTimeoutMs());
         return JoinOutcome.refused(KafkaError.MEMBER_ID_REQUIRED, id);

@@ -3,7 +3,7 @@ package io.sluice.gatewaykafka.groups.members;
 import io.sluice.gatewaykafka.wire.KafkaError;
 import java.nio.ByteBuffer;
 
-/** The answer to a SyncGroup. Immutable. */
+/** The response to a SyncGroup. Immutable. */
 public record SyncOutcome(KafkaError error, GroupProtocol protocol, ByteBuffer assignment) {
     public static SyncOutcome refused(KafkaError error) {
         return new SyncOutcome(error, GroupProtocol.UNNAMED, ByteBuffer.allocate(0));

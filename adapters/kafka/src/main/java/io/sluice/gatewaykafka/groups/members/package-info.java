@@ -1,4 +1,4 @@
-/** The members and rebalances of one consumer group, by Kafka's classic protocol. It knows no socket, clock or log. */
+/** The members and rebalances of one consumer group, by Kafka's classic protocol. It uses no socket, clock or log. */
 @NullMarked
 package io.sluice.gatewaykafka.groups.members;
 
