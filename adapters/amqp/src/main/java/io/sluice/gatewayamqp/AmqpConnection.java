@@ -203,7 +203,7 @@ final class AmqpConnection extends SocketAdapterClient {
         return Refusal.is(cause, ErrorCode.ALREADY_EXISTS)
                 ? new ErrorCondition(
                         AmqpFault.INVALID_FIELD,
-                        "another connection of this tenant has the client id: close it, or take another id",
+                        "another connection of this tenant has the client id: close that connection, or choose another id",
                         Map.of(Symbol.valueOf("invalid-field"), Symbol.valueOf("container-id")))
                 : AmqpFault.of(cause).error();
     }
@@ -278,7 +278,7 @@ final class AmqpConnection extends SocketAdapterClient {
 
     @Override
     public void sessionStateLost(ErrorCode code, String reason) {
-        dismiss("the client id and the temporary queues are gone: " + reason);
+        dismiss("the connection has lost its client id and its temporary queues: " + reason);
     }
 
     @Override

@@ -101,7 +101,7 @@ final class Destinations {
         if (!(sends ? may.mayPublish(queue.group(), queue.queue()) : may.mayConsume(queue.group(), queue.queue()))) {
             return Future.failedFuture(AmqpFault.of(
                     ErrorCode.FORBIDDEN,
-                    "key " + caller.key().keyName() + " may not " + (sends ? "publish to " : "consume ") + queue));
+                    "API key " + caller.key().keyName() + " may not " + (sends ? "publish to " : "consume ") + queue));
         }
         QueueView defined = maker.defined(queue);
         if (defined != null) {
@@ -144,8 +144,7 @@ final class Destinations {
                 && view.labels().containsKey(GUESSED)) {
             throw new AmqpFault(
                     AmqpFault.NOT_ALLOWED,
-                    found.queue() + " was made as a queue, so subscriptions would share its messages:"
-                            + " give it the form topic, or receive from queue://" + found.queue());
+                    found.queue() + " was created as a work queue, so subscriptions would share its messages: set its option form to topic, or receive from queue://" + found.queue());
         }
         return Future.succeededFuture(found);
     }

@@ -29,8 +29,8 @@ record FoundQueue(
         if (address.form() == GroupForm.TOPIC ? work : address.form() != null && !mayActAsQueue) {
             throw new AmqpFault(
                     AmqpFault.NOT_FOUND,
-                    address.queue() + " has the form " + actual + ": use it as a " + (work ? "queue" : "topic")
-                            + ", or take another name");
+                    address.queue() + " has the queue type " + actual + ": use it as a " + (work ? "queue" : "topic")
+                            + ", or choose another name");
         }
         return new FoundQueue(address.queue(), "", work || address.form() == GroupForm.WORK, options, exclusive);
     }

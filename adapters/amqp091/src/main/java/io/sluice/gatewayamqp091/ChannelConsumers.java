@@ -28,7 +28,7 @@ final class ChannelConsumers {
     private static final int SECOND_PREFETCH_BYTES = 1 << 20;
     private static final int MIN_PREFETCH_BYTES = 64 * 1024;
 
-    final HeldRejects rejects;
+    final BufferedRejects rejects;
 
     private final RabbitChannel channel;
     private final RabbitSession session;
@@ -48,7 +48,7 @@ final class ChannelConsumers {
     ChannelConsumers(RabbitChannel channel) {
         this.channel = channel;
         this.session = channel.session;
-        this.rejects = new HeldRejects(channel);
+        this.rejects = new BufferedRejects(channel);
     }
 
     Future<MethodResponse> qos(long bytes, int count, boolean isGlobal) {

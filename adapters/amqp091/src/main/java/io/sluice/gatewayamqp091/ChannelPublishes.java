@@ -124,7 +124,7 @@ final class ChannelPublishes {
             if (!key.permissions().mayPublish(session.host.group(), MappedNames.queue(queue))) {
                 session.connection.core.countRejected(ErrorCode.FORBIDDEN, 1);
                 throw ReplyCode.ACCESS_REFUSED.because(
-                        "key " + key.keyName() + " may not publish to " + session.host.address(queue));
+                        "API key " + key.keyName() + " may not publish to " + session.host.address(queue));
             }
             permittedQueue = queue;
         }

@@ -222,7 +222,7 @@ final class RabbitConnection extends SocketAdapterClient {
     @Override
     public void sessionStateLost(ErrorCode code, String reason) {
         core.sendingAway();
-        sentAway(code, "the exclusive queues are gone: " + reason);
+        sentAway(code, "the connection has lost its exclusive queues: " + reason);
     }
 
     @Override

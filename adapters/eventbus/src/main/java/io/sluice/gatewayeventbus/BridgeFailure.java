@@ -50,7 +50,7 @@ final class BridgeFailure extends RuntimeException {
                 noHandlers(
                         address,
                         refusal.reason
-                                + (address.startsWith(BridgeMessage.REPLY_PREFIX) ? "" : "; make the queue first"));
+                                + (address.startsWith(BridgeMessage.REPLY_PREFIX) ? "" : "; create the queue first"));
             case NO_ROUTE -> noHandlers(address, "the topic has no subscription for it; register a handler first");
             default -> of(refusal);
         };

@@ -43,9 +43,9 @@ final class BridgeHandlers {
     void failed(BridgeHandler handler, Refusal why) {
         if (byAddress.remove(handler.address, handler)) {
             String remedy = switch (why.code) {
-                case NOT_FOUND -> "make the queue, and register again";
-                case FORBIDDEN -> "use a key that may consume it";
-                case QUOTA_EXCEEDED -> "unregister others, and register again";
+                case NOT_FOUND -> "create the queue, and register again";
+                case FORBIDDEN -> "use an API key that may consume the queue";
+                case QUOTA_EXCEEDED -> "unregister other handlers, and register again";
                 default -> "register again";
             };
             client.out.error(

@@ -80,7 +80,7 @@ final class BridgeLogin {
             return;
         }
         if (key.tenant().isEmpty() && !key.secret().isEmpty()) {
-            client.refuseLogin("the login names no tenant; a JWT takes the place of the key: " + REMEDY);
+            client.refuseLogin("the login names no tenant; a JWT takes the place of the API key: " + REMEDY);
             return;
         }
         // A WebSocket answers the node's pings by itself, also in a hidden tab.
@@ -107,7 +107,7 @@ final class BridgeLogin {
             if (foreign || refused == ErrorCode.FORBIDDEN) {
                 throw BridgeFailure.of(
                         ErrorCode.FORBIDDEN,
-                        "this connection has the login '" + own.label() + "': open another one for another key");
+                        "this connection has the login '" + own.label() + "': open another connection for another API key");
             } else if (refused == ErrorCode.QUOTA_EXCEEDED) {
                 // It is of this login. The next frame tries again whether there is room for it.
                 return;

@@ -102,7 +102,7 @@ final class OwedReplies {
         if (owed == null) {
             throw BridgeFailure.noHandlers(
                     address,
-                    "this reply address was used, has expired, or is of another connection. An unacked message is"
+                    "this reply address was used, has expired, or belongs to another connection. An unacked message is"
                             + " delivered again. Reply once, and within the timeout of the handler");
         }
         return owed;

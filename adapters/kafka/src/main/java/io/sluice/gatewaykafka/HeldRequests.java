@@ -128,8 +128,8 @@ final class HeldRequests {
                 && !link.sender().neverRepeats()
                 && waitedMs(oldest) >= MIN_TIMEOUT_MS;
         if (oldest != null && gaveUp) {
-            link.reportTimeout("a connection was given up while its request " + oldest.api.layout.name
-                    + " waited, as for a rate, for memory or for a shard. Raise request.timeout.ms and the timeouts"
+            link.reportTimeout("the client closed a connection while its request " + oldest.api.layout.name
+                    + " waited, for example for a rate limit, for memory or for a shard. Raise request.timeout.ms and the timeouts"
                     + " above it, such as delivery.timeout.ms and max.block.ms, or have the operator raise the"
                     + " tenant's rates");
         }

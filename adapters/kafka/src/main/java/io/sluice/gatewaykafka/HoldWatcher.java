@@ -71,7 +71,7 @@ final class HoldWatcher {
         state.stalledMs = stalled ? state.stalledMs + SAMPLE_MS : 0;
         if (state.stalledMs > REPORT_AFTER_MS) {
             state.stalledMs = 0;
-            link.report("a consumer's requests wait over 10 s for a rate, memory or a shard, so its own"
+            link.report("a consumer's requests wait over 10 s for a rate limit, memory or a shard, so its own"
                     + " timeouts may expire: commit less often, or raise operations.perSecond or session.timeout.ms");
         }
     }

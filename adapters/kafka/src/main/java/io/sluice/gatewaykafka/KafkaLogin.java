@@ -159,7 +159,7 @@ final class KafkaLogin {
      */
     boolean withoutSasl() {
         if (next != Step.NONE || link.peer().certificates().isEmpty()) {
-            link.disconnect("it did not log in: set security.protocol to "
+            link.disconnect("the client did not log in: set security.protocol to "
                     + (link.peer().hasTls() ? "SASL_SSL" : "SASL_PLAINTEXT") + ", and " + mechanism.remedy);
             return false;
         }
@@ -184,7 +184,7 @@ final class KafkaLogin {
         if (turnedAway || !directory.isCaughtUp() && !FormatFeature.KAFKA_TRANSACTIONS.isIn(directory.version())) {
             end("");
         } else if (!FormatFeature.KAFKA.isIn(directory.version())) {
-            link.report("a login was put off: not all nodes allow this protocol yet; " + FormatVersion.REMEDY);
+            link.report("a login was postponed: not all nodes allow this protocol yet; " + FormatVersion.REMEDY);
             end("");
         } else {
             Credential shown = new Credential.Key(tenant, message.secret()).orCertificate(link.peer()::certificates);
@@ -233,7 +233,7 @@ final class KafkaLogin {
     void refused(ErrorCode code, String reason) {
         turnedAway = true;
         if (code == ErrorCode.QUOTA_EXCEEDED) {
-            link.reportTo(tenant, "a login was put off: " + reason);
+            link.reportTo(tenant, "a login was postponed: " + reason);
         }
         if (pending != null) {
             end(

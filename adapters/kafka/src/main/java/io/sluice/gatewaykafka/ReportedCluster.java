@@ -225,7 +225,7 @@ public final class ReportedCluster implements KafkaCluster {
         if (!warned) {
             warned = true;
             LOG.warn(
-                    "several nodes tell Kafka's clients the address {}. Consumers will not find their group's"
+                    "several nodes advertise the address {} to Kafka's clients. Consumers will not find their group's"
                             + " coordinator until all nodes are upgraded",
                     shared);
         }
@@ -234,7 +234,7 @@ public final class ReportedCluster implements KafkaCluster {
 
     private boolean standsForAll(String ownAddress, Set<String> shared) {
         if (shared.contains(ownAddress) && ownShared.add(ownAddress)) {
-            LOG.info("several nodes tell Kafka's clients the address {}, so they appear as one broker", ownAddress);
+            LOG.info("several nodes advertise the address {} to Kafka's clients, so they appear as one broker", ownAddress);
         }
         return ownShared.contains(ownAddress);
     }

@@ -109,14 +109,14 @@ final class RequestDispatcher {
      */
     private boolean passesLoginCheck(@Nullable KafkaApi api, boolean served) {
         if (link.login.hasExpired() && api != KafkaApi.SASL_HANDSHAKE && api != KafkaApi.SASL_AUTHENTICATE) {
-            link.disconnect("its token has expired, and it did not show the next one");
+            link.disconnect("the client's token has expired, and the client did not send a new one");
             return false;
         }
         if (link.gateway.isLoggedIn()) {
             return true;
         }
         if (++requestsBeforeLogin > MAX_REQUESTS_BEFORE_LOGIN) {
-            link.disconnect("it sent more than " + MAX_REQUESTS_BEFORE_LOGIN + " requests without a login");
+            link.disconnect("the client sent more than " + MAX_REQUESTS_BEFORE_LOGIN + " requests without a login");
             return false;
         }
         // ApiVersions and the two SASL requests are the only served requests without a handler.

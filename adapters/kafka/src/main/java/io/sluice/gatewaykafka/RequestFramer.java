@@ -78,9 +78,9 @@ final class RequestFramer {
             // A TLS library fails at once on text, whereas its client would retry a closed connection forever.
             output.begin().writeCharSequence("This port has no TLS.\n", UTF_8);
             output.end(false);
-            link.disconnect("it began TLS at the plain port: connect to kafka.tlsPort, or use SASL_PLAINTEXT");
+            link.disconnect("the client began TLS at the plain port: connect to kafka.tlsPort, or use SASL_PLAINTEXT");
         } else {
-            link.disconnect("it speaks another protocol, or its login has more than " + maxBytes + " bytes");
+            link.disconnect("the client uses another protocol, or its login has more than " + maxBytes + " bytes");
         }
     }
 

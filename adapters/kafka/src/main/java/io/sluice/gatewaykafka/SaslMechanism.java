@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** The ways in which a client names its tenant and shows its secret. */
 enum SaslMechanism {
-    PLAIN("use SASL PLAIN with TENANT or TENANT/GROUP as user name, and a key or JWT as password"),
+    PLAIN("use SASL PLAIN with TENANT or TENANT/GROUP as user name, and an API key or JWT as password"),
     OAUTHBEARER("with OAUTHBEARER, the SASL extension tenant names the tenant, or else the audience sluice-TENANT");
 
     static final List<String> NAMES = Stream.of(values()).map(Enum::name).toList();

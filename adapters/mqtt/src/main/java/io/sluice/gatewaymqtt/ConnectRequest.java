@@ -57,7 +57,7 @@ record ConnectRequest(
         if (properties.getProperty(MqttProperties.AUTHENTICATION_METHOD) != null) {
             throw new PacketRefused(
                     ReasonCode.BAD_AUTH_METHOD,
-                    "AUTH is not supported: send the tenant as user name and its key as password");
+                    "AUTH is not supported: send the tenant as user name and its API key as password");
         }
         long receiveMaximum = PacketProperties.number(properties, MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
         PacketRefused.unless(

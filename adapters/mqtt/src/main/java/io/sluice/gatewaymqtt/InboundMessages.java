@@ -207,7 +207,7 @@ final class InboundMessages {
             context.link().core.countRejected(ErrorCode.TOO_LARGE, 1);
             throw new PacketRefused(
                     ReasonCode.TOO_LARGE,
-                    "the message takes " + message.remaining() + " bytes; the most are " + maxBytes);
+                    "the message takes " + message.remaining() + " bytes; the maximum is " + maxBytes);
         }
         if (incoming.qos == 2) {
             note(incoming.packetId, true);

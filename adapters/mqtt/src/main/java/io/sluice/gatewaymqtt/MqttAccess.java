@@ -54,7 +54,7 @@ final class MqttAccess {
         if ((own.publishTopics().namesKey() || own.consumeTopics().namesKey())
                 && !request.assigned()
                 && !request.clientId().equals(device(principal))) {
-            return "key " + principal.keyName() + " stands for one device: use the client id " + device(principal);
+            return "API key " + principal.keyName() + " is for one device: use the client id " + device(principal);
         }
         String will =
                 request.will() == null ? null : MessageFormat.key(request.will().message(), 0);
@@ -74,6 +74,6 @@ final class MqttAccess {
     }
 
     String denial(String action, String topic) {
-        return "key " + principal.keyName() + " may not " + action + " " + topic;
+        return "API key " + principal.keyName() + " may not " + action + " " + topic;
     }
 }

@@ -78,7 +78,7 @@ final class MqttLink extends SocketAdapterClient {
             if (size > maxPacketBytes) {
                 core.countRejected(ErrorCode.TOO_LARGE, 1);
                 throw new PacketRefused(
-                        ReasonCode.TOO_LARGE, "the packet has " + size + " bytes; the most are " + maxPacketBytes);
+                        ReasonCode.TOO_LARGE, "the packet has " + size + " bytes; the maximum is " + maxPacketBytes);
             }
             return size;
         } catch (PacketRefused refused) {
@@ -331,7 +331,7 @@ final class MqttLink extends SocketAdapterClient {
         if (!isEnding() && !accepted && request != null) {
             report(
                     ReasonCode.UNAVAILABLE,
-                    "the packets of a client that hung up were dropped",
+                    "the packets of a client that disconnected were dropped",
                     "its login took too long");
         }
         stop();

@@ -81,9 +81,9 @@ final class PulsarLink extends SocketAdapterClient {
         } else if (commands != null) {
             disconnect("a frame is too large: send less at once, or raise gateway.maxFrameBytes");
         } else if (bytes.getUnsignedShort(bytes.readerIndex()) == TLS_HANDSHAKE) {
-            disconnect("it began TLS at the plain port: connect to pulsar.tlsPort");
+            disconnect("the client began TLS at the plain port: connect to pulsar.tlsPort");
         } else {
-            disconnect("it speaks another protocol than Pulsar's: use a service URL with pulsar://");
+            disconnect("the client uses another protocol than Pulsar's: use a service URL with pulsar://");
         }
         return 0;
     }
@@ -97,7 +97,7 @@ final class PulsarLink extends SocketAdapterClient {
             } else if (command.type() == CommandType.CONNECT) {
                 logIn(ConnectRequest.read(command.fields()));
             } else {
-                disconnect("its first command is not CONNECT");
+                disconnect("the client's first command is not CONNECT");
             }
         } catch (Malformed malformed) {
             disconnect(malformed.problem);

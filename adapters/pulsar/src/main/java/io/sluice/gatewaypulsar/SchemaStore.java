@@ -121,7 +121,7 @@ final class SchemaStore implements AdapterClient {
                 VERSION_WAIT_MS,
                 () -> refused(
                         ErrorCode.UNAVAILABLE,
-                        "queue " + queue + " has not delivered the key " + key
+                        "queue " + queue + " has not delivered the message key " + key
                                 + ": if it was removed, start a producer with that schema, 10 minutes after a purge"));
     }
 

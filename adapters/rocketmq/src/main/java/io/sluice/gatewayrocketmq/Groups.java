@@ -56,7 +56,7 @@ final class Groups {
             return use;
         } else if (!topics.permissions().mayConsumeIn(topics.home)) {
             throw Declined.of(
-                    ErrorCode.FORBIDDEN, "the key needs a permission to consume in queue group " + topics.home);
+                    ErrorCode.FORBIDDEN, "the API key needs a permission to consume in queue group " + topics.home);
         }
         Topics.valid("consumer group's name", group);
         if (uses.size() >= MAX_GROUPS) {

@@ -131,7 +131,7 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
             case OK, OUT_OF_RANGE -> place;
             case NOT_FOUND -> throw Declined.of(ErrorCode.NOT_FOUND, "the topic was deleted: create it again");
             case FORBIDDEN ->
-                throw Declined.of(ErrorCode.FORBIDDEN, "the key needs the permission to consume the topic");
+                throw Declined.of(ErrorCode.FORBIDDEN, "the API key needs the permission to consume the topic");
             case UNAVAILABLE -> throw Declined.unavailable("the queue's shard has no leader: try again");
         };
     }

@@ -66,12 +66,12 @@ final class RocketLink extends SocketAdapterClient {
         }
         int size = bytes.getInt(bytes.readerIndex());
         if (size >>> Short.SIZE == TLS_HANDSHAKE && requests == null) {
-            disconnect("it began TLS at the plain port: connect to rocketmq.tlsPort");
+            disconnect("the client began TLS at the plain port: connect to rocketmq.tlsPort");
             return 0;
         }
         long frameBytes = Integer.BYTES + (long) size;
         if (frameBytes < CommandCodec.headBytes(bytes) || frameBytes > Integer.MAX_VALUE) {
-            disconnect("it speaks another protocol than Remoting; gRPC clients are not supported");
+            disconnect("the client uses another protocol than Remoting; gRPC clients are not supported");
             return 0;
         } else if (requests == null) {
             return frameBytes <= Wire.MAX_BYTES_BEFORE_LOGIN || admitsLargeLogin(bytes, (int) frameBytes)
@@ -90,7 +90,7 @@ final class RocketLink extends SocketAdapterClient {
         if (expectsLargeLogin || (headBytes <= Wire.MAX_BYTES_BEFORE_LOGIN && bytes.readableBytes() < headBytes)) {
             return expectsLargeLogin;
         } else if (headBytes > Wire.MAX_BYTES_BEFORE_LOGIN) {
-            disconnect("it speaks another protocol than Remoting, or the header of its first request is too large");
+            disconnect("the client uses another protocol than Remoting, or the header of its first request is too large");
             return false;
         }
         Command head = decode(bytes.slice(bytes.readerIndex(), headBytes));
@@ -100,7 +100,7 @@ final class RocketLink extends SocketAdapterClient {
             expectsLargeLogin = core.expectLargeLogin(frameBytes);
             if (!expectsLargeLogin) {
                 disconnect(
-                        "its first request exceeds gateway.maxFrameBytes, or the memory for clients without a login");
+                        "the client's first request exceeds gateway.maxFrameBytes, or the memory for clients without a login");
             }
         }
         return expectsLargeLogin;
@@ -172,7 +172,7 @@ final class RocketLink extends SocketAdapterClient {
     public void loggedIn() {
         KnownKey key = loop.node.directory().signingKey(accessKeyId);
         if (key == null) {
-            disconnect("its key was revoked");
+            disconnect("the client's API key was revoked");
         } else {
             wire.readToEnd();
             requests = new Requests(this, new Topics(this, key.group()));

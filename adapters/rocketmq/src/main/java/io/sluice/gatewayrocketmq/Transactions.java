@@ -230,7 +230,7 @@ final class Transactions {
                     if (outcome == (wish == COMMIT ? DeferralOutcome.ROLLED_BACK : DeferralOutcome.COMMITTED)) {
                         throw new Declined(
                                 ResponseCode.ILLEGAL_OPERATION,
-                                "a transaction was both committed and rolled back, and the first decision holds:"
+                                "a transaction was both committed and rolled back, and the first decision applies:"
                                         + " let checkLocalTransaction return UNKNOW while a transaction runs");
                     }
                     return Response.OK;

@@ -206,7 +206,7 @@ class ConsumerGroupTest {
         rig.node.shards.flagOverLimit(CommandType.CHANGE_PRESENCE);
         String join = JsonObject.of("clientID", "b", "consumerDataSet", JsonArray.of(JsonObject.of("groupName", "g")))
                 .encode();
-        assertThat(b.ask(RequestCode.HEART_BEAT, join).getRemark()).contains("no room");
+        assertThat(b.ask(RequestCode.HEART_BEAT, join).getRemark()).contains("has reached a size or heap limit");
         rig.node.passEverywhere(20_000);
 
         assertThat(members(a)).hasSize(1);

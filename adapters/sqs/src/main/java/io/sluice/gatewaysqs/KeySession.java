@@ -38,7 +38,7 @@ final class KeySession implements AdapterClient {
     private static final Fault UNAVAILABLE = unavailable("its session ended");
 
     private static final Fault TOO_MANY =
-            new Fault(Code.REQUEST_THROTTLED, "This key has " + MAX_WAITING + " requests that are not answered yet.");
+            new Fault(Code.REQUEST_THROTTLED, "This API key has " + MAX_WAITING + " requests that still wait for a response.");
 
     private final LoopServices services;
     private final AdapterSession gateway;
@@ -101,7 +101,7 @@ final class KeySession implements AdapterClient {
 
     /** The caller of a send has hung up. */
     void senderLeft() {
-        gateway.reportIfHeld("a caller hung up");
+        gateway.reportIfHeld("a caller disconnected");
     }
 
     <T> void request(Function<Operations, Future<T>> request, Consumer<T> received, Waiter waiter) {

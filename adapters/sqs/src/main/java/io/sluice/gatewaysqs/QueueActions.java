@@ -230,7 +230,7 @@ final class QueueActions {
     }
 
     static Fault unavailable() {
-        return new Fault(Code.SERVICE_UNAVAILABLE, "The queue's shard does not answer now: try again.");
+        return new Fault(Code.SERVICE_UNAVAILABLE, "The queue's shard does not respond now: try again.");
     }
 
     void list(SqsRequest request) {

@@ -34,7 +34,7 @@ final class Receiving {
     static final int MAX_WAIT_SECONDS = 20;
     static final int MAX_VISIBILITY_SECONDS = 43_200;
     private static final Fault NO_ROOM = new Fault(
-            Fault.Code.REQUEST_THROTTLED, "The node is short of memory for this tenant's answers. Receive again.");
+            Fault.Code.REQUEST_THROTTLED, "The node is short of memory for this tenant's responses. Receive again.");
 
     /** For messages that return before their receiver has its answer. */
     private static final int SHORT_LEASE_MS = 10_000;

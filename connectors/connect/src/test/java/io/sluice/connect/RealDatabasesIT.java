@@ -78,14 +78,12 @@ final class RealDatabasesIT {
         tenant.createQueue("g/state", "{\"form\": \"state\"}");
         sql(
                 jdbc,
-                "CREATE TABLE typed (a INT, b TEXT, c NUMERIC, d DATE, e"
-                        + " TIMESTAMP, f TIMESTAMPTZ, g BYTEA, h JSONB, i UUID,"
+                "CREATE TABLE typed (a INT, b TEXT, c NUMERIC, d DATE, e TIMESTAMP, f TIMESTAMPTZ, g BYTEA, h JSONB, i UUID,"
                         + " j TEXT[], k BOOL, l FLOAT8, m TIME, n TEXT, o INT DEFAULT 7, PRIMARY KEY (a, b))",
                 "CREATE TABLE twin (LIKE typed INCLUDING ALL)");
         String insert =
                 "INSERT INTO typed SELECT ?, 'k.ü', 0.00000001, '1901-02-03', now(), now(), '\\x00ff', '{\"x\": [1]}',"
-                        + " gen_random_uuid(), ARRAY['a\"b', 'c,d'], true, 0.1,"
-                        + " '01:02:03.5', string_agg(md5(x::text), ''), NULL"
+                        + " gen_random_uuid(), ARRAY['a\"b', 'c,d'], true, 0.1, '01:02:03.5', string_agg(md5(x::text), ''), NULL"
                         + " FROM generate_series(1, 500) x";
         String columns = Stream.of("abcdefghijklmno".split(""))
                 .map(name -> name + ": $." + name)
@@ -115,8 +113,7 @@ final class RealDatabasesIT {
                             "SELECT slot_name FROM pg_replication_slots WHERE confirmed_flush_lsn >= '" + lsn + "'"))
                     .contains("sluice_typed"));
             sql(jdbc, "TRUNCATE typed");
-            eventually(() ->
-                    assertThat(both.statuses().get(0).summary()).contains("still has the rows of the truncated table"));
+            eventually(() -> assertThat(both.statuses().get(0).summary()).contains("still has the rows"));
         }
         eventually(() -> sql(jdbc, "SELECT pg_drop_replication_slot('sluice_typed')"));
         try (ConnectorSet again = rig.start(capture)) {

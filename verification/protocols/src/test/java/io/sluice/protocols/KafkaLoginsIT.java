@@ -135,7 +135,7 @@ final class KafkaLoginsIT {
         }
         try (Admin admin = KafkaClients.admin(account)) {
             KafkaFuture<Set<String>> topics = admin.listTopics().names();
-            Eventually.gets(() -> account.admin("GET", "/events", "").encode().contains("a login was put off"));
+            Eventually.gets(() -> account.admin("GET", "/events", "").encode().contains("a login was postponed"));
             clients.closeAll();
             assertThat(topics.get()).isEmpty();
         }

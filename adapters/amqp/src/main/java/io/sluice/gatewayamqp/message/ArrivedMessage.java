@@ -113,7 +113,7 @@ public final class ArrivedMessage {
         long count = in.enter() / 2;
         if (count > MAX_MAP_ENTRIES) {
             throw new AmqpFault(
-                    AmqpFault.INVALID_FIELD, count + " properties or annotations; the most are " + MAX_MAP_ENTRIES);
+                    AmqpFault.INVALID_FIELD, count + " properties or annotations; the maximum is " + MAX_MAP_ENTRIES);
         }
         for (long i = 0; i < count; i++) {
             String name = in.simple() instanceof String text ? text : "";

@@ -127,7 +127,7 @@ final class SectionReader {
             case EncodingCodes.NULL, EncodingCodes.LIST0 -> 0;
             case EncodingCodes.LIST8, EncodingCodes.MAP8 -> number(2) & 0xFF;
             case EncodingCodes.LIST32, EncodingCodes.MAP32 -> number(Long.BYTES) & 0xFFFFFFFFL;
-            default -> throw malformed("a section is no list or map");
+            default -> throw malformed("a section is not a list or a map");
         };
     }
 

@@ -69,7 +69,7 @@ final class AlterConfigsHandler implements KafkaHandler {
         } else if (!client.principal().permissions().mayManage(client.group(), "*")) {
             return new AdminOutcome(
                             KafkaError.CLUSTER_AUTHORIZATION_FAILED,
-                            "the key needs the permission manage:" + client.group() + "/*")
+                            "the API key needs the permission manage:" + client.group() + "/*")
                     .now();
         }
         TopicChange change = new TopicChange(client, TopicLookup.BROKER_CONFIGS, validateOnly);

@@ -74,7 +74,7 @@ record ConfigEdit(String key, int operation, @Nullable String value) {
             return new AdminOutcome(
                     KafkaError.INVALID_REQUEST, "the operation on " + key + " must be 0 to 3, is " + operation);
         } else if (operation != SET && !kind.isList()) {
-            return invalid(key + " is no list, so nothing can be appended or subtracted: set it");
+            return invalid(key + " is not a list, so nothing can be appended or subtracted: set it");
         }
         String wanted = value;
         if (operation != SET && value != null) {

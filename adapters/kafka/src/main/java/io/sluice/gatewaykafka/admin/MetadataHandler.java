@@ -94,7 +94,7 @@ final class MetadataHandler implements KafkaHandler {
             if (found.error() != KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
                 problem = found.topic() == null ? found.message() : problem;
             } else if (creates && !topics.may(name, TopicAccess.MANAGE)) {
-                problem = found.message() + ": make it, or give the key the permission manage";
+                problem = found.message() + ": create it, or give the API key the permission manage";
             } else if (creates && !INTERNAL.contains(name)) {
                 missing.put(name, KafkaError.LEADER_NOT_AVAILABLE);
                 if (made.size() < MAX_MADE_AT_ONCE) {
@@ -138,7 +138,7 @@ final class MetadataHandler implements KafkaHandler {
                 .map(outcome -> {
                     if (!outcome.isDone() && !outcome.isOpen() && outcome.error() != KafkaError.TOPIC_ALREADY_EXISTS) {
                         missing.put(name, outcome.error());
-                        client.report("a missing topic could not be made: " + outcome.message());
+                        client.report("a missing topic could not be created: " + outcome.message());
                     }
                     return outcome;
                 });

@@ -36,6 +36,6 @@ public final class TopicHandlers {
     /** The error of a Kafka without ACLs, for any filter. It is the only one that MirrorMaker passes over. */
     private static void writeNoAcls(ResponseWriter out) {
         out.put("errorCode", KafkaError.SECURITY_DISABLED)
-                .put("errorMessage", "there are no ACLs: the permissions of the tenant's keys take their place");
+                .put("errorMessage", "there are no ACLs: the permissions of the tenant's API keys take their place");
     }
 }

@@ -64,7 +64,7 @@ record EpochDescriptions(GroupCoordinators coordinators) implements KafkaHandler
                     .put("groupId", group.id);
         } else if (!maySee(view, lookup)) {
             out.put("errorCode", KafkaError.TOPIC_AUTHORIZATION_FAILED)
-                    .put("errorMessage", "the consumer group reads topics for which the key has no permission")
+                    .put("errorMessage", "the consumer group reads topics for which the API key has no permission")
                     .put("groupId", group.id);
         } else {
             out.put("groupId", group.id)

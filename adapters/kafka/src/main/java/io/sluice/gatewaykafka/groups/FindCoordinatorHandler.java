@@ -37,14 +37,14 @@ final class FindCoordinatorHandler implements KafkaHandler {
 
     private static Future<Found> find(KafkaClient client, int keyType) {
         if (keyType == TRANSACTION && !client.principal().permissions().mayTransactIn(client.group())) {
-            String reason = "the key needs the permission publish:" + client.group() + "/TOPIC";
+            String reason = "the API key needs the permission publish:" + client.group() + "/TOPIC";
             client.report("a transaction was refused: " + reason);
             return Future.succeededFuture(refusal(KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, reason));
         } else if (keyType != GROUP && keyType != TRANSACTION) {
             return Future.succeededFuture(
                     refusal(KafkaError.INVALID_REQUEST, "only consumer groups and transactions have a coordinator"));
         } else if (keyType == GROUP && !GroupCoordinators.permits(client)) {
-            String reason = "the key needs the permission consume:" + client.group() + "/TOPIC";
+            String reason = "the API key needs the permission consume:" + client.group() + "/TOPIC";
             client.report("a consumer group was refused: " + reason);
             return Future.succeededFuture(refusal(KafkaError.GROUP_AUTHORIZATION_FAILED, reason));
         } else if (client.tenant().groups().containsKey(client.group())

@@ -11,7 +11,7 @@ record BatchRefusal(KafkaError error, String message) {
             "not all nodes allow transactions yet: " + FormatVersion.REMEDY);
 
     static final BatchRefusal IN_DOUBT = new BatchRefusal(
-            KafkaError.REQUEST_TIMED_OUT, "the shard did not answer, so the batch may be stored or not");
+            KafkaError.REQUEST_TIMED_OUT, "the shard did not respond, so the batch may or may not be stored");
 
     static final BatchRefusal BEHIND = retry("an earlier batch may be missing");
 

@@ -116,7 +116,7 @@ final class ProduceLane {
             refuse(batch, BatchRefusal.BEHIND);
         } else {
             waiting.add(batch);
-            owner.holdRecords(batch.bytes());
+            owner.chargeRecords(batch.bytes());
         }
     }
 
@@ -187,7 +187,7 @@ final class ProduceLane {
             send(batch, to);
         } else {
             waiting.addFirst(batch);
-            owner.holdRecords(batch.bytes());
+            owner.chargeRecords(batch.bytes());
         }
         return true;
     }
@@ -225,7 +225,7 @@ final class ProduceLane {
     }
 
     private PendingBatch take() {
-        owner.holdRecords(-next().bytes());
+        owner.chargeRecords(-next().bytes());
         return waiting.remove();
     }
 
@@ -317,7 +317,7 @@ final class ProduceLane {
             batch.awaitsRecheck = owner.rechecks.isDue(batch, refusal);
             if (mayPass || batch.awaitsRecheck || !returned.isEmpty() || code == ErrorCode.CONFLICT && !first) {
                 returned.add(batch);
-                owner.holdRecords(batch.bytes());
+                owner.chargeRecords(batch.bytes());
                 if (mayPass) {
                     backOff(refusal.reason);
                 }

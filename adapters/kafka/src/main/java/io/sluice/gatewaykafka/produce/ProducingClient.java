@@ -63,7 +63,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     private static final long LANE_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String GIVEN_BACK =
-            "batches were refused just before their request timeout, since they still waited for a rate, for memory or"
+            "batches were refused just before their request timeout, since they still waited for a rate limit, for memory or"
                     + " for a shard. Raise request.timeout.ms and delivery.timeout.ms, buffer fewer records, or have"
                     + " the operator raise the tenant's publish rates";
 
@@ -183,7 +183,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
         BatchRefusal problem = batch.call.problem(batch);
         ProduceLane lane = problem == null ? lane(batch.key) : null;
         batch.number = ++lastNumber;
-        hold(batch.call.add(batch));
+        chargeWaiting(batch.call.add(batch));
         try {
             if (lane != null) {
                 watchTransaction(batch);
@@ -270,7 +270,7 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
      */
     private void pauseIfFull() {
         while (!calls.isEmpty() && calls.element().isDone()) {
-            hold(-calls.remove().heapBytes());
+            chargeWaiting(-calls.remove().heapBytes());
             answeredNs = nowNs();
         }
         // A request that is still arriving frees its own bytes only if reading continues.
@@ -481,12 +481,12 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
     }
 
     /** Charges the memory for the records of a waiting batch. A negative value releases it. */
-    void holdRecords(long bytes) {
+    void chargeRecords(long bytes) {
         waitingRecordBytes += bytes;
-        hold(bytes);
+        chargeWaiting(bytes);
     }
 
-    private void hold(long bytes) {
+    private void chargeWaiting(long bytes) {
         if (!client.gateway().hasEnded()) {
             waitingBytes += bytes;
             client.peer().inflow().charge(bytes);

@@ -68,15 +68,15 @@ public final class TopicLookup {
             return new Found(
                     null,
                     KafkaError.TOPIC_AUTHORIZATION_FAILED,
-                    "the key needs the permission " + verb(access, ":" + group + "/" + queue));
+                    "the API key needs the permission " + verb(access, ":" + group + "/" + queue));
         }
         QueueView first = queue(queue);
         if (tenant == null || home == null || first == null) {
             return new Found(
                     null, KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "group '" + group + "' has no topic '" + name + "'");
         } else if (!isStream(first)) {
-            return invalid("queue " + group + "/" + queue + " has form '"
-                    + first.options().get(QueueOption.FORM) + "': change its form to 'stream', or choose another name");
+            return invalid("queue " + group + "/" + queue + " has the queue type '"
+                    + first.options().get(QueueOption.FORM) + "': set its option form to 'stream', or choose another name");
         }
         KafkaTopic topic = new KafkaTopic(tenant, home, queue, first);
         return topic.name().equals(name)
@@ -95,7 +95,7 @@ public final class TopicLookup {
                 : new Found(
                         null,
                         KafkaError.TOPIC_AUTHORIZATION_FAILED,
-                        "the key needs the permission " + verb(access, "") + " for the topic with that id");
+                        "the API key needs the permission " + verb(access, "") + " for the topic with that id");
     }
 
     public Found find(String name, int partition, TopicAccess access) {

@@ -82,7 +82,7 @@ final class PagedResponse {
     void keep(long bytes) {
         long total = charge.bytes() + bytes;
         if (total > RequestCosts.MAX_RESPONSE_BYTES) {
-            throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, "its answer is too large: ask for less, or add a filter");
+            throw Refusal.of(ErrorCode.QUOTA_EXCEEDED, "its response is too large: ask for less, or add a filter");
         }
         String refusal = total > RequestCosts.FREE_BYTES ? charge.refusal(bytes) : null;
         if (refusal != null) {

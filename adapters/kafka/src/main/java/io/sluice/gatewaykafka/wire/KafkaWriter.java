@@ -59,7 +59,7 @@ final class KafkaWriter {
         checkSize();
         int length = value == null ? -1 : ByteBufUtil.utf8Bytes(value);
         if (length > Short.MAX_VALUE) {
-            throw new MalformedRequest("a name is too long to be repeated in the answer");
+            throw new MalformedRequest("a name is too long to be repeated in the response");
         }
         if (flexible) {
             varint(length + 1);
@@ -99,7 +99,7 @@ final class KafkaWriter {
 
     private void checkSize() {
         if (out.writerIndex() - startIndex > maxBytes) {
-            throw new MalformedRequest("its answer has more than " + maxBytes + " bytes: ask for less at a time");
+            throw new MalformedRequest("its response has more than " + maxBytes + " bytes: ask for less at a time");
         }
     }
 }

@@ -120,7 +120,7 @@ class EpochGroupsTest {
         coordinateAt(2);
         EpochClient.settle(b);
         assertThat(b.owned()).hasSize(4);
-        assertThat(rig.events()).contains("no room to store its members", "pauses for a session timeout");
+        assertThat(rig.events()).contains("cannot store its members", "pauses for a session timeout");
     }
 
     @Test

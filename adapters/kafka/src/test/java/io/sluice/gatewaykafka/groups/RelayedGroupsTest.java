@@ -257,11 +257,11 @@ class RelayedGroupsTest {
                 .handle(
                         KafkaApi.JOIN_GROUP,
                         request -> Future.succeededFuture(out -> {
-                            throw new MalformedRequest("its answer is too large");
+                            throw new MalformedRequest("its response is too large");
                         }));
         a.link.send(a.joinRequest());
         assertThat(a.link.isClosed()).isTrue();
-        assertThat(rigs.get(0).events()).contains("JOIN_GROUP was refused: its answer is too large");
+        assertThat(rigs.get(0).events()).contains("JOIN_GROUP was refused: its response is too large");
     }
 
     @Test

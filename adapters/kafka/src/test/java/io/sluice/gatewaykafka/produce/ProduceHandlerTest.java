@@ -286,7 +286,7 @@ class ProduceHandlerTest extends ProduceFixture {
         makeTopic(Map.of("cleanup.policy", "compact"));
         send(PLAIN, 1, 0);
         assertThat(partitions().get(0).recordErrors().get(0).batchIndexErrorMessage())
-                .contains("give each record a key");
+                .contains("give each record a message key");
     }
 
     @Test

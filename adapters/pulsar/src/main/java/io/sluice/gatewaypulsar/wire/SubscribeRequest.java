@@ -53,7 +53,7 @@ public record SubscribeRequest(
                     "the subscription type is unknown: use Exclusive, Shared, Failover or Key_Shared");
         } else if (fields.message(KEY_SHARING).number(1) != 0) {
             throw Declined.notAllowed(
-                    "Sluice assigns the keys itself: drop keyHashRange, or use the policy autoSplitHashRange");
+                    "Sluice assigns the message keys itself: drop keyHashRange, or use the policy autoSplitHashRange");
         }
         MessageId id = fields.has(START_ID) ? MessageId.read(fields.message(START_ID)) : null;
         boolean durable = fields.flag(8, true);

@@ -56,7 +56,7 @@ public final class Coordinators {
         GroupView home = tenant == null ? null : tenant.groups().get(call.home());
         if (home == null) {
             return Future.succeededFuture(
-                    GroupCall.error("the key's queue group " + call.home() + " does not exist", false));
+                    GroupCall.error("the API key's queue group " + call.home() + " does not exist", false));
         }
         String node = cluster.coordinator(home.shard());
         return node.equals(cluster.self())

@@ -29,7 +29,7 @@ public final class Tags {
                 return Fault.invalid("Tag values must be between 0 and " + MAX_VALUE_CHARS + " characters in length.");
             }
             if (!QueueAttributes.isTag(tag.getKey())) {
-                return Fault.invalid("Tags cannot begin with 'sqs.': these are kept for the queue itself.");
+                return Fault.invalid("Tags cannot begin with 'sqs.': these are reserved for the queue itself.");
             }
         }
         return null;

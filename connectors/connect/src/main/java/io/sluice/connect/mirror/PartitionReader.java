@@ -18,13 +18,13 @@ import java.util.concurrent.Semaphore;
  * Holds the messages of one partition from their delivery until they are copied. Its subscription ends with it, so the
  * source keeps nothing for the mirror.
  *
- * <p><em>Invariants:</em> the held messages are consecutive deliveries of one subscription, with rising offsets.
+ * <p><em>Invariants:</em> the buffered messages are consecutive deliveries of one subscription, with rising offsets.
  * <em>Confined to:</em> the copier's thread, except that deliveries arrive on the client's event loop.
  */
 final class PartitionReader implements AutoCloseable {
     private final ReadBudget budget;
     private final Semaphore arrivals;
-    private final Queue<Held> held = new ConcurrentLinkedQueue<>();
+    private final Queue<BufferedBatch> buffered = new ConcurrentLinkedQueue<>();
     private final Consumer consumer;
     private final CompletableFuture<Void> ended;
     private long lastTag;
@@ -35,7 +35,7 @@ final class PartitionReader implements AutoCloseable {
 
     private boolean outOfOrder;
 
-    private record Held(DeliveryBatch batch, long lastOffset, long bytes) {}
+    private record BufferedBatch(DeliveryBatch batch, long lastOffset, long bytes) {}
 
     /** @param arrivals gets a permit whenever the reader has changed */
     PartitionReader(PartitionProbe partition, long from, ReadBudget budget, Semaphore arrivals) {
@@ -59,7 +59,7 @@ final class PartitionReader implements AutoCloseable {
         }
         full = full || outOfOrder || !budget.tryTake(bytes);
         if (!full) {
-            held.add(new Held(batch, lastOffset, bytes));
+            buffered.add(new BufferedBatch(batch, lastOffset, bytes));
         }
         arrivals.release();
     }
@@ -69,14 +69,14 @@ final class PartitionReader implements AutoCloseable {
         if (outOfOrder || ended.isDone()) {
             throw new SluiceException(ErrorCode.UNAVAILABLE, "the subscription at the source was interrupted");
         }
-        return full && held.isEmpty();
+        return full && buffered.isEmpty();
     }
 
-    /** Returns the messages that it holds from that offset on. The last one may exceed {@code maxBytes}. */
+    /** Returns the buffered messages from that offset on. The last one may exceed {@code maxBytes}. */
     List<Delivery> peek(long from, int maxCount, long maxBytes) {
         List<Delivery> found = new ArrayList<>();
         long bytes = 0;
-        for (Held each : held) {
+        for (BufferedBatch each : buffered) {
             for (Delivery delivery : each.batch()) {
                 if (found.size() >= maxCount || bytes >= maxBytes) {
                     return found;
@@ -90,13 +90,13 @@ final class PartitionReader implements AutoCloseable {
     }
 
     boolean isEmpty() {
-        return held.isEmpty();
+        return buffered.isEmpty();
     }
 
     /** Acks the messages before that offset. Acks whole batches, since single acks would split later deliveries. */
     void release(long next) {
-        for (Held first = held.peek(); first != null && first.lastOffset() < next; first = held.peek()) {
-            budget.release(held.remove().bytes());
+        for (BufferedBatch first = buffered.peek(); first != null && first.lastOffset() < next; first = buffered.peek()) {
+            budget.release(buffered.remove().bytes());
             first.batch().ackAll();
         }
     }
@@ -104,8 +104,8 @@ final class PartitionReader implements AutoCloseable {
     /** Returns its memory to the budget. The reader is then spent. */
     synchronized void dropMessages() {
         full = true;
-        held.forEach(each -> budget.release(each.bytes()));
-        held.clear();
+        buffered.forEach(each -> budget.release(each.bytes()));
+        buffered.clear();
     }
 
     @Override

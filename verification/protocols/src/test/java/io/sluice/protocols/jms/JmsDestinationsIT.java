@@ -232,7 +232,7 @@ class JmsDestinationsIT {
                             .openDurableReceiver("early", "audit")
                             .openFuture()
                             .get())
-                    .hasMessageContaining("give it the form topic");
+                    .hasMessageContaining("set its option form to topic");
         }
     }
 

@@ -44,7 +44,9 @@ public final class EpochMembership implements GroupMembers {
 
     private static final int LONGEST_PAUSE_MS = 10_000;
     private static final String FULL = "has reached its limit of " + GroupMembership.MAX_MEMBERS + " members, or of "
-            + (MAX_BYTES >> 20) + " MB for them and their subscriptions: divide it into several";
+            + (MAX_BYTES >> 20) + " MB for them and their subscriptions: divide it into several consumer groups";
+    private static final String NO_HEAP = "cannot grow while its tenant is at its heap limit: delete unused consumer"
+            + " groups, or have the operator raise SLUICE_HEAP";
 
     final EpochHost host;
     final EpochRoster roster;
@@ -140,7 +142,7 @@ public final class EpochMembership implements GroupMembers {
                 ? null
                 : BeatOutcome.refused(
                         KafkaError.FENCED_MEMBER_EPOCH,
-                        "the member does not have epoch " + beat.epoch() + ": give up all partitions, and join again");
+                        "the member does not have epoch " + beat.epoch() + ": release all partitions, and join again");
     }
 
     private BeatOutcome depart(MemberBeat beat, EpochMember member) {
@@ -176,7 +178,7 @@ public final class EpochMembership implements GroupMembers {
         if (error != KafkaError.NONE) {
             return BeatOutcome.refused(
                     error,
-                    "the consumer group " + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : "waits for heap"));
+                    "the consumer group " + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : NO_HEAP));
         }
         boolean enters = known == null || known.paused || known.classic != null;
         EpochMember member = accept(asked, known, enters, catalog);
@@ -198,7 +200,7 @@ public final class EpochMembership implements GroupMembers {
         boolean storable = interest.memberCount > 0
                 || host.allows(FormatFeature.RE2_PATTERNS)
                 || TopicPattern.ofFormat5(interest.pattern) != null;
-        return storable ? null : "not all nodes know the syntax of this pattern yet: " + FormatVersion.REMEDY;
+        return storable ? null : "not all nodes support the syntax of this pattern yet: " + FormatVersion.REMEDY;
     }
 
     /**
@@ -305,7 +307,7 @@ public final class EpochMembership implements GroupMembers {
                 Math.max(0, partitionCount - targetCount));
         if (error != KafkaError.NONE) {
             host.report("leaves new partitions unassigned, since it "
-                    + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : "waits for heap"));
+                    + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : NO_HEAP));
             interest.searchAgain();
             found.keySet().retainAll(interest.topics.keySet());
             found.replaceAll(interest.topics::getOrDefault);

@@ -66,7 +66,7 @@ final class ProtocolChange {
             long interestBytes = member.interest.memberCount == 0 ? member.interest.heapBytes() : 0;
             long partitionBytes = (long) EpochMembership.PARTITION_BYTES * member.assigned.size();
             if (!host.reserve(member.heapBytes() + interestBytes + partitionBytes)) {
-                return new Refused("its tenant lacks heap");
+                return new Refused("its tenant has reached its heap limit");
             }
             roster.add(member);
             owned.put(member, byId(subscription.owned(), lookup::topic));

@@ -37,7 +37,7 @@ public final class ProtocolSwitch {
     /** The next attempt also waits a millisecond for each this many names that were looked up. */
     private static final int NAMES_PER_MS = 10;
 
-    private static final String TOO_EARLY = "not all nodes know mixed groups yet: " + FormatVersion.REMEDY;
+    private static final String TOO_EARLY = "not all nodes support mixed groups yet: " + FormatVersion.REMEDY;
 
     private final GroupMembership.Host classicHost;
     private final EpochHost epochHost;
@@ -122,7 +122,7 @@ public final class ProtocolSwitch {
             return response;
         } else if (head.memberCount() > 0 && !head.protocolType().equals(ConsumerGroupEntries.CONSUMER_TYPE)) {
             return Future.succeededFuture(BeatOutcome.refused(
-                    KafkaError.GROUP_ID_NOT_FOUND, "the group's members are no consumers: choose another group.id"));
+                    KafkaError.GROUP_ID_NOT_FOUND, "the group's members are not consumers: choose another group.id"));
         }
         return epochHost.allows(FormatFeature.MIXED_GROUPS)
                 ? upgrade(classic, beat, catalog)

@@ -6,33 +6,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds a channel's requeuing {@code basic.reject}s for a moment, to see whether their consumer is cancelled next. pika
- * then rejects all that it has prefetched, although its program has seen none of it.
+ * Buffers a channel's requeuing {@code basic.reject}s for a moment, in case their consumer is cancelled next. Before
+ * a cancel, pika rejects all messages that it has prefetched, although its program has seen none of them.
  *
- * <p><em>Invariants:</em> no later command of the channel overtakes them, except a cancel.
+ * <p><em>Invariants:</em> no later command of the channel overtakes the buffered rejects, except a cancel.
  */
-final class HeldRejects {
-    private static final int HOLD_MS = 25;
-    /** While further rejects come. */
-    private static final int MAX_HOLDS = 8;
+final class BufferedRejects {
+    private static final int PAUSE_MS = 25;
+    /** The pause is repeated while further rejects arrive, up to this number of pauses. */
+    private static final int MAX_PAUSES = 8;
 
     private final RabbitChannel channel;
-    private List<UnackedTags.Unacked> held = new ArrayList<>();
-    /** A cancel has come, and waits for its turn. */
+    private List<UnackedTags.Unacked> buffered = new ArrayList<>();
+    /** Whether a cancel has arrived, and is not served yet. */
     private boolean cancelComes;
 
     private int burstCount;
 
-    HeldRejects(RabbitChannel channel) {
+    BufferedRejects(RabbitChannel channel) {
         this.channel = channel;
     }
 
     /** Returns those of a requeuing {@code basic.nack} that no cancel excuses, and settles the others. */
     List<UnackedTags.Unacked> withoutCancelled(List<UnackedTags.Unacked> nacked) {
-        if (nacked.stream().noneMatch(HeldRejects::isExcused)) {
+        if (nacked.stream().noneMatch(BufferedRejects::isExcused)) {
             return nacked;
         }
-        leave(nacked.stream().filter(HeldRejects::isExcused).toList());
+        leave(nacked.stream().filter(BufferedRejects::isExcused).toList());
         return nacked.stream().filter(each -> !isExcused(each)).toList();
     }
 
@@ -57,28 +57,28 @@ final class HeldRejects {
         } else if (!isLast || !consumer.prefetches()) {
             return false;
         }
-        held.add(rejected);
-        if (held.size() == 1) {
-            passAfterPause(++burstCount, MAX_HOLDS);
+        buffered.add(rejected);
+        if (buffered.size() == 1) {
+            passAfterPause(++burstCount, MAX_PAUSES);
         }
         return true;
     }
 
-    private void passAfterPause(int burst, int holdsLeft) {
-        int count = held.size();
-        channel.session.gateway.after(HOLD_MS, () -> {
+    private void passAfterPause(int burst, int pausesLeft) {
+        int count = buffered.size();
+        channel.session.gateway.after(PAUSE_MS, () -> {
             if (burst != burstCount || cancelComes || channel.isAbandoned()) {
                 return;
             }
-            if (held.size() > count && holdsLeft > 1) {
-                passAfterPause(burst, holdsLeft - 1);
+            if (buffered.size() > count && pausesLeft > 1) {
+                passAfterPause(burst, pausesLeft - 1);
             } else {
                 pass();
             }
         });
     }
 
-    /** A command has come from the client. */
+    /** Settles the buffered rejects before a command that must not overtake them. */
     void before(MethodId method) {
         if (method == MethodId.BASIC_CANCEL) {
             cancelComes = true;
@@ -87,12 +87,12 @@ final class HeldRejects {
         }
     }
 
-    /** After each cancel. */
+    /** Passes the rejects that a cancel excuses to their consumer, and settles the others. */
     void cancelled() {
         cancelComes = false;
         List<UnackedTags.Unacked> leaving =
-                held.stream().filter(HeldRejects::isExcused).toList();
-        held.removeIf(HeldRejects::isExcused);
+                buffered.stream().filter(BufferedRejects::isExcused).toList();
+        buffered.removeIf(BufferedRejects::isExcused);
         leave(leaving);
         pass();
     }
@@ -103,11 +103,11 @@ final class HeldRejects {
         channel.consumers.deliver();
     }
 
-    /** They count as ordinary rejects. */
+    /** Settles the buffered rejects as ordinary rejects. */
     void pass() {
-        if (!held.isEmpty()) {
-            List<UnackedTags.Unacked> burst = held;
-            held = new ArrayList<>();
+        if (!buffered.isEmpty()) {
+            List<UnackedTags.Unacked> burst = buffered;
+            buffered = new ArrayList<>();
             channel.consumers.settle(burst, TagOutcome.REQUEUE);
         }
     }
