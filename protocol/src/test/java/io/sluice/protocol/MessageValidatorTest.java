@@ -124,7 +124,7 @@ class MessageValidatorTest {
                 .contains("at most 3000000 are allowed");
         assertThat(check(MessageWriter.toBuffer(Message.of("b").withKey("k".repeat(1025))), 1)
                         .problem())
-                .startsWith("message 0: key");
+                .startsWith("message 0: the message key");
         assertThat(check(MessageWriter.toBuffer(Message.of("b").withHeader("h", "v".repeat(20_000))), 1)
                         .problem())
                 .startsWith("message 0: headers");

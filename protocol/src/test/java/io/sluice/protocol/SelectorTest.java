@@ -62,7 +62,7 @@ class SelectorTest {
             a = ‘eu’                | at character 5
             a =                     | at its end: expected a header
             a = NULL                | write IS NULL
-            a + 1                   | no condition
+            a + 1                   | is not a condition
             a = 0x1F                | expected a decimal number
             a = 1e999               | must fit a double
             content-type = 'json'   | a name with a hyphen in double quotes

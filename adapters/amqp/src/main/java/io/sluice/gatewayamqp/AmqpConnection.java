@@ -203,7 +203,8 @@ final class AmqpConnection extends SocketAdapterClient {
         return Refusal.is(cause, ErrorCode.ALREADY_EXISTS)
                 ? new ErrorCondition(
                         AmqpFault.INVALID_FIELD,
-                        "another connection of this tenant has the client id: close that connection, or choose another id",
+                        "another connection of this tenant has the client"
+                                + " id: close that connection, or choose another id",
                         Map.of(Symbol.valueOf("invalid-field"), Symbol.valueOf("container-id")))
                 : AmqpFault.of(cause).error();
     }

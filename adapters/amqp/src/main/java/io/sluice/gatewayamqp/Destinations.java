@@ -73,7 +73,8 @@ final class Destinations {
     /** Completes with false if the key has no access to the group of client ids, or the tenant no room for it. */
     Future<Boolean> claim(String clientId) {
         return maker.makeGroup(group)
-                .compose(made -> requests.ask(session -> session.claim(group, clientId, ClaimMode.REFUSE, 0, null)))
+                .compose(made -> requests.ask(
+                        session -> session.claim(group, clientId, ClaimMode.REFUSE, /* expiryMs= */ 0, null)))
                 .onSuccess(claimed -> present = true)
                 .map(true)
                 .recover(Refusal.on(ErrorCode.QUOTA_EXCEEDED, () -> Future.succeededFuture(false)))
@@ -144,7 +145,8 @@ final class Destinations {
                 && view.labels().containsKey(GUESSED)) {
             throw new AmqpFault(
                     AmqpFault.NOT_ALLOWED,
-                    found.queue() + " was created as a work queue, so subscriptions would share its messages: set its option form to topic, or receive from queue://" + found.queue());
+                    found.queue() + " was created as a work queue, so subscriptions would share its messages:"
+                            + " set its option form to topic, or receive from queue://" + found.queue());
         }
         return Future.succeededFuture(found);
     }
@@ -183,7 +185,11 @@ final class Destinations {
         }
         return connection
                 .gateway
-                .subscribe(target.queue().toString(), new SubscriptionSpec(name, "", true), 0, 1)
+                .subscribe(
+                        target.queue().toString(),
+                        new SubscriptionSpec(name, "", true),
+                        /* prefetchCount= */ 0,
+                        /* prefetchBytes= */ 1)
                 .compose(consumer -> consumer.close(false))
                 .map(target)
                 .recover(Refusal.on(ErrorCode.ALREADY_EXISTS, () -> Future.succeededFuture(target)));
@@ -198,7 +204,8 @@ final class Destinations {
     Future<FoundQueue> makeTemporary(@Nullable GroupForm wanted) {
         GroupForm form = Objects.requireNonNullElse(wanted, GroupForm.WORK);
         AmqpAddress address = parse(MappedNames.generated(), form);
-        LocalQueueSpec spec = new LocalQueueSpec(true, false, 0, maker.temporaryOptions(form), "");
+        LocalQueueSpec spec = new LocalQueueSpec(
+                /* exclusive= */ true, /* autoDelete= */ false, /* idleMs= */ 0, maker.temporaryOptions(form), "");
         return maker.makeGroup(group)
                 .compose(made -> requests.ask(session ->
                         session.declare(DeclareAction.MAKE, address.queue().toString(), 0, spec)))

@@ -22,7 +22,11 @@ record FoundQueue(
         boolean work = actual == GroupForm.WORK;
         if (!work && !address.member().isEmpty()) {
             return new FoundQueue(
-                    address.queue(), MappedNames.subscription(address.member()), false, options, exclusive);
+                    address.queue(),
+                    MappedNames.subscription(address.member()),
+                    /* actsAsQueue= */ false,
+                    options,
+                    exclusive);
         }
         boolean mayActAsQueue =
                 work || !options.get(QueueOption.DEFAULT_SUBSCRIPTION).isEmpty();
@@ -37,7 +41,8 @@ record FoundQueue(
 
     /** An exclusive queue of another connection. This one can only send to it. */
     static FoundQueue ofOthers(AmqpAddress address) {
-        return new FoundQueue(address.queue(), "", true, QueueOptions.DEFAULT, true);
+        return new FoundQueue(
+                address.queue(), "", /* actsAsQueue= */ true, QueueOptions.DEFAULT, /* exclusive= */ true);
     }
 
     boolean isWorkQueue() {

@@ -85,7 +85,9 @@ final class QueueMaker {
         options.put(QueueOption.ALIAS.label(), address.alias());
         boolean getsDeadLetters = options.containsKey(QueueOption.MAX_DELIVERIES.label())
                 && mayManage(dead)
-                && FlowAccess.deniedRoute(caller.key(), queue.group(), queue.queue(), dead.queue(), false) == null;
+                && FlowAccess.deniedRoute(
+                                caller.key(), queue.group(), queue.queue(), dead.queue(), /* toExchange= */ false)
+                        == null;
         QueueView known = defined(dead);
         if (getsDeadLetters && known != null && takesDeadLetters(known.options())) {
             options.put(QueueOption.DEAD_LETTER_QUEUE.label(), JmsDefaults.DEAD_LETTER_QUEUE);

@@ -67,7 +67,7 @@ final class SaslLogin {
                 new Credential.Key(user[0], parts[2]),
                 user.length > 1 ? user[1] : "",
                 2 * AmqpConnection.IDLE_TIMEOUT_MS,
-                0,
+                /* features= */ 0,
                 new byte[0]);
     }
 

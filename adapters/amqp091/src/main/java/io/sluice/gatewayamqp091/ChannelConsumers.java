@@ -153,7 +153,8 @@ final class ChannelConsumers {
         return session.replies
                 .open(reply -> {
                     if (channel.takesDeliveries()) {
-                        session.writer.deliver(channel.number, tag, channel.tags.next(), false, reply);
+                        session.writer.deliver(
+                                channel.number, tag, channel.tags.next(), /* redelivered= */ false, reply);
                     }
                 })
                 .onSuccess(name -> {

@@ -51,7 +51,13 @@ final class ChannelGets {
         if (host.isStream(queue)) {
             throw ReplyCode.NOT_IMPLEMENTED.because(host.describe(queue) + " is a stream: use basic.consume");
         }
-        Pull pull = new Pull(host.address(queue), SubscriptionSpec.NONE, 1, 0, 0, LEASE_MS);
+        Pull pull = new Pull(
+                host.address(queue),
+                SubscriptionSpec.NONE,
+                /* maxMessages= */ 1,
+                /* maxBytes= */ 0,
+                /* waitMs= */ 0,
+                LEASE_MS);
         Future<Pulled> response = session.requests.ask(core -> core.receive(new Object(), pull));
         // Where a message is likely, the count shares a log entry with the receive.
         Future<Long> early = foundLast && !host.hasPartitions(queue) ? count(queue) : null;

@@ -84,7 +84,7 @@ final class ExchangeMethods {
         String source = in.name();
         String key = in.shortText();
         boolean noWait = in.bits().at(0);
-        BindingSpec binding = new BindingSpec(source, destination, true, key, arguments(in.table()));
+        BindingSpec binding = new BindingSpec(source, destination, /* toExchange= */ true, key, arguments(in.table()));
         return apply(change(bind, binding), bind ? MethodId.EXCHANGE_BIND_OK : MethodId.EXCHANGE_UNBIND_OK, noWait);
     }
 
@@ -93,8 +93,8 @@ final class ExchangeMethods {
         String source = in.name();
         String key = in.shortText();
         boolean noWait = bind && in.bits().at(0);
-        BindingSpec binding =
-                new BindingSpec(source, queue, false, implied && key.isEmpty() ? queue : key, arguments(in.table()));
+        BindingSpec binding = new BindingSpec(
+                source, queue, /* toExchange= */ false, implied && key.isEmpty() ? queue : key, arguments(in.table()));
         return queues.checkOwner(queue)
                 .compose(allowed ->
                         apply(change(bind, binding), bind ? MethodId.QUEUE_BIND_OK : MethodId.QUEUE_UNBIND_OK, noWait));

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 
 /** Declares, purges and deletes queues for one connection. */
 final class QueueMethods {
-    private static final DeclareResult REPLY_QUEUE = new DeclareResult(false, true, 0, 1, LocalQueueSpec.NONE);
+    private static final DeclareResult REPLY_QUEUE = new DeclareResult(
+            /* created= */ false, /* local= */ true, /* messages= */ 0, /* consumers= */ 1, LocalQueueSpec.NONE);
     private static final int MAX_REMEMBERED = 32;
 
     private final VirtualHost host;

@@ -91,7 +91,11 @@ final class RabbitChannel {
             endContent();
             refusing = true;
             // As a synchronous command, the error lets the earlier publishes get their confirms.
-            submit(new Command(MethodId.BASIC_PUBLISH, true, 0, () -> fail(e, MethodId.BASIC_PUBLISH)));
+            submit(new Command(
+                    MethodId.BASIC_PUBLISH,
+                    /* synchronous= */ true,
+                    /* bytes= */ 0,
+                    () -> fail(e, MethodId.BASIC_PUBLISH)));
         }
     }
 
@@ -111,7 +115,7 @@ final class RabbitChannel {
             content = session.contents.begin(new FieldReader(fields));
         } else if (method == MethodId.CHANNEL_CLOSE) {
             closeRequested = true;
-            submit(new Command(method, true, 0, this::closeForClient));
+            submit(new Command(method, /* synchronous= */ true, /* bytes= */ 0, this::closeForClient));
         } else {
             boolean synchronous = !ChannelMethods.settles(method);
             FieldReader in =
@@ -187,7 +191,7 @@ final class RabbitChannel {
     /** Runs a task when nothing is pending, before any later command. */
     void next(MethodId method, Runnable task) {
         if (!abandoned) {
-            waiting.addFirst(new Command(method, true, 0, task));
+            waiting.addFirst(new Command(method, /* synchronous= */ true, /* bytes= */ 0, task));
             session.hold(COMMAND_BYTES);
             continueLater();
         }

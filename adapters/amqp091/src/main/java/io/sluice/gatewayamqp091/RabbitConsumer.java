@@ -202,7 +202,7 @@ final class RabbitConsumer {
                     channel.pending(-1);
                 });
             }
-            source.settle(outcome, reason, 0, firstTag, lastTag);
+            source.settle(outcome, reason, /* delayMs= */ 0, firstTag, lastTag);
         }
     }
 
@@ -212,7 +212,7 @@ final class RabbitConsumer {
             throw ReplyCode.PRECONDITION_FAILED.because("nothing was committed: the settled messages have returned to "
                     + session.host.describe(request.queue()));
         } else if (!leaving) {
-            transaction.settle(source, outcome, 0, firstTag, lastTag);
+            transaction.settle(source, outcome, /* delayMs= */ 0, firstTag, lastTag);
         }
     }
 

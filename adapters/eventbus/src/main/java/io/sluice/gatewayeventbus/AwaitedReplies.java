@@ -39,7 +39,11 @@ final class AwaitedReplies {
             await(
                     number,
                     new Asked(
-                            asked.address, asked.replyAddress, asked.timeoutMs, true, asked.heldMs + asked.timeoutMs));
+                            asked.address,
+                            asked.replyAddress,
+                            asked.timeoutMs,
+                            /* patient= */ true,
+                            asked.heldMs + asked.timeoutMs));
         } else {
             client.gateway.reportIfHeld("the timeout of a request ended");
             client.out.error(asked.address, asked.replyAddress, BridgeFailure.timeout(asked.timeoutMs, hold));
@@ -55,7 +59,10 @@ final class AwaitedReplies {
         Asked asked = open.get(number);
         if (asked != null && asked.patient) {
             open.remove(number);
-            await(number, new Asked(asked.address, asked.replyAddress, asked.timeoutMs, false, 0));
+            await(
+                    number,
+                    new Asked(
+                            asked.address, asked.replyAddress, asked.timeoutMs, /* patient= */ false, /* heldMs= */ 0));
         }
     }
 
@@ -67,7 +74,7 @@ final class AwaitedReplies {
      */
     long add(String address, String replyAddress, BridgeFrame frame) {
         boolean usual = !frame.headers.containsKey("timeout");
-        Asked asked = new Asked(address, replyAddress, frame.takeTimeoutMs(), usual, 0);
+        Asked asked = new Asked(address, replyAddress, frame.takeTimeoutMs(), usual, /* heldMs= */ 0);
         String full = open.size() < MAX_COUNT
                 ? client.core.heap().refusal(asked.bytes())
                 : "a connection may have " + MAX_COUNT + " open requests: wait for replies before you send more";

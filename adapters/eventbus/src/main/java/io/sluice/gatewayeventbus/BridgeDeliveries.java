@@ -38,7 +38,21 @@ final class BridgeDeliveries {
 
     /** A reply is a run of one message, whose tag is the number of its request. */
     void addReply(long number, ByteBuffer message) {
-        add(asker, new Run(0, number, 1, 1, 0, 0, null, message, 0, 0, 0, 0));
+        add(
+                asker,
+                new Run(
+                        /* handle= */ 0,
+                        number,
+                        /* count= */ 1,
+                        /* deliveryCount= */ 1,
+                        /* timestampMs= */ 0,
+                        /* settledCount= */ 0,
+                        null,
+                        message,
+                        /* firstOffset= */ 0,
+                        /* failureCount= */ 0,
+                        /* partition= */ 0,
+                        /* partitionTag= */ 0));
     }
 
     void pump() {

@@ -107,7 +107,8 @@ final class BridgeLogin {
             if (foreign || refused == ErrorCode.FORBIDDEN) {
                 throw BridgeFailure.of(
                         ErrorCode.FORBIDDEN,
-                        "this connection has the login '" + own.label() + "': open another connection for another API key");
+                        "this connection has the login '" + own.label()
+                                + "': open another connection for another API key");
             } else if (refused == ErrorCode.QUOTA_EXCEEDED) {
                 // It is of this login. The next frame tries again whether there is room for it.
                 return;

@@ -52,7 +52,7 @@ record HandlerOptions(boolean acks, int timeoutMs, int prefetch, String subscrip
         return acks
                 ? new HandlerOptions(
                         true, frame.takeTimeoutMs(), frame.takeNumber("prefetch", 0, MAX_PREFETCH), subscription)
-                : new HandlerOptions(false, 0, 0, subscription);
+                : new HandlerOptions(/* acks= */ false, /* timeoutMs= */ 0, /* prefetch= */ 0, subscription);
     }
 
     /**

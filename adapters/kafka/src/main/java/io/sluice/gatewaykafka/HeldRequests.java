@@ -129,7 +129,8 @@ final class HeldRequests {
                 && waitedMs(oldest) >= MIN_TIMEOUT_MS;
         if (oldest != null && gaveUp) {
             link.reportTimeout("the client closed a connection while its request " + oldest.api.layout.name
-                    + " waited, for example for a rate limit, for memory or for a shard. Raise request.timeout.ms and the timeouts"
+                    + " waited, for example for a rate limit, for memory or for"
+                    + " a shard. Raise request.timeout.ms and the timeouts"
                     + " above it, such as delivery.timeout.ms and max.block.ms, or have the operator raise the"
                     + " tenant's rates");
         }

@@ -190,7 +190,7 @@ final class KafkaLogin {
             Credential shown = new Credential.Key(tenant, message.secret()).orCertificate(link.peer()::certificates);
             byCertificate = shown instanceof Credential.Certificate;
             link.pause(true);
-            link.gateway().core.open(new Login(shown, link.clientId(), IDLE_MS, 0, new byte[0]));
+            link.gateway().core.open(new Login(shown, link.clientId(), IDLE_MS, /* features= */ 0, new byte[0]));
         }
     }
 

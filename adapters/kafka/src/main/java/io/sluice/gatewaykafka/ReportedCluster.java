@@ -234,7 +234,9 @@ public final class ReportedCluster implements KafkaCluster {
 
     private boolean standsForAll(String ownAddress, Set<String> shared) {
         if (shared.contains(ownAddress) && ownShared.add(ownAddress)) {
-            LOG.info("several nodes advertise the address {} to Kafka's clients, so they appear as one broker", ownAddress);
+            LOG.info(
+                    "several nodes advertise the address {} to Kafka's clients, so they appear as one broker",
+                    ownAddress);
         }
         return ownShared.contains(ownAddress);
     }

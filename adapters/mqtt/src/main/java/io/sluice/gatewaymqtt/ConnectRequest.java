@@ -123,7 +123,7 @@ record ConnectRequest(
     }
 
     Login login() {
-        return new Login(credential, clientId, 1500 * keepAliveSeconds, 0, new byte[0]);
+        return new Login(credential, clientId, 1500 * keepAliveSeconds, /* features= */ 0, new byte[0]);
     }
 
     Future<SessionState> claim(Operations session, boolean takesOver) {

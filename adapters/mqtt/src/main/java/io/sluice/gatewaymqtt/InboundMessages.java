@@ -62,7 +62,7 @@ final class InboundMessages {
         this.publisher = publisher;
         long sessionState =
                 context.link().loop.hasBarrier() ? context.link().core.sessionStateIn(SessionContext.GROUP) : 0;
-        this.fencedTopics = new Publish.Section(TOPICS.queue(), 0, 0, null, sessionState);
+        this.fencedTopics = new Publish.Section(TOPICS.queue(), /* count= */ 0, /* bytes= */ 0, null, sessionState);
     }
 
     private final class Incoming implements AdapterPublisher.Outcome {
@@ -226,7 +226,10 @@ final class InboundMessages {
             publisher.publish(
                     queue.group(),
                     BufferedPublish.of(
-                            incoming, new Publish.Section(queue.queue(), 0, 0, null, sessionState), 0, message));
+                            incoming,
+                            new Publish.Section(queue.queue(), /* count= */ 0, /* bytes= */ 0, null, sessionState),
+                            0,
+                            message));
         }
     }
 

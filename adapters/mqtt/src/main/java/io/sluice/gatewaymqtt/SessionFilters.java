@@ -224,7 +224,11 @@ final class SessionFilters {
         }
         if (filter.source != null) {
             return codeOf(context.gateway()
-                    .subscribe(filter.queue.toString(), filter.spec(retained), 0, 1)
+                    .subscribe(
+                            filter.queue.toString(),
+                            filter.spec(retained),
+                            /* prefetchCount= */ 0,
+                            /* prefetchBytes= */ 1)
                     .compose(second -> second.close(false)));
         }
         filter.source = new DeliverySource(filter);

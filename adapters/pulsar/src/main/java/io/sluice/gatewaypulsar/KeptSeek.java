@@ -76,7 +76,11 @@ final class KeptSeek {
      */
     private Future<Void> deleteAt(long offset) {
         return link.gateway
-                .subscribe(topic.address().toString(), spec().withStart(StartPosition.offset(offset)), 0, 1)
+                .subscribe(
+                        topic.address().toString(),
+                        spec().withStart(StartPosition.offset(offset)),
+                        /* prefetchCount= */ 0,
+                        /* prefetchBytes= */ 1)
                 .compose(
                         consumer -> isUnmoved(offset, consumer.granted.offset()).compose(consumer::close))
                 .onSuccess(end -> foundOffset = 0)

@@ -108,7 +108,11 @@ final class SchemaStore implements AdapterClient {
     Future<Optional<Schema>> read(byte[] version) {
         String key = keyPrefix + (version.length == 0 ? LATEST : HexFormat.of().formatHex(version));
         if (session.isLoggedIn()) {
-            session.subscribe(queue.toString(), SubscriptionSpec.NONE.withFilter(key), 1, 0)
+            session.subscribe(
+                            queue.toString(),
+                            SubscriptionSpec.NONE.withFilter(key),
+                            /* prefetchCount= */ 1,
+                            /* prefetchBytes= */ 0)
                     .onFailure(outcome::tryFail)
                     .onSuccess(consumer -> {
                         consumer.listen(run -> found(run.messages()), outcome::tryFail);

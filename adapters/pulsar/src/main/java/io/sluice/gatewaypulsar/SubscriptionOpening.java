@@ -55,7 +55,7 @@ final class SubscriptionOpening {
 
     /** Creates or moves a subscription with a consumer that takes no message. */
     static Future<Void> touch(AdapterSession session, Topic topic, SubscriptionSpec spec) {
-        return session.subscribe(topic.address().toString(), spec, 0, 1)
+        return session.subscribe(topic.address().toString(), spec, /* prefetchCount= */ 0, /* prefetchBytes= */ 1)
                 .compose(consumer -> consumer.close(false))
                 .mapEmpty();
     }

@@ -49,9 +49,9 @@ record Offsets(RocketLink link, Topics topics, Groups groups) {
                             partition,
                             topic.id(),
                             offset,
-                            -1,
+                            /* leaderEpoch= */ -1,
                             link.loop.node.nowMs().getAsLong(),
-                            0,
+                            /* brokerId= */ 0,
                             ""),
                     delayMs);
         }

@@ -160,7 +160,14 @@ record Pulls(RocketLink link, Topics topics, Groups groups, Offsets offsets, Mes
 
     private Future<Response> awaitRetryTopic(Pull pull, Supplier<MessageFilter> filter, int waitMs) {
         if (waitMs == 0 || link.gateway.hasEnded()) {
-            Place nothing = new Place(StreamReader.Status.OK, 1, 1, 1, StreamReader.NO_TIME, 0, 1);
+            Place nothing = new Place(
+                    StreamReader.Status.OK,
+                    /* firstOffset= */ 1,
+                    /* endOffset= */ 1,
+                    /* offset= */ 1,
+                    StreamReader.NO_TIME,
+                    /* storedBytes= */ 0,
+                    /* stableOffset= */ 1);
             return Future.succeededFuture(response(ResponseCode.PULL_NOT_FOUND, nothing, pull.offset));
         }
         return link.core

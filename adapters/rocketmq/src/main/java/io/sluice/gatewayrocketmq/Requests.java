@@ -140,7 +140,8 @@ final class Requests {
         if (!isSigned) {
             throw Declined.of(
                     ErrorCode.FORBIDDEN,
-                    "the signature is wrong, or is not from the API key that opened the connection: give each API key its own instanceName");
+                    "the signature is wrong, or is not from the API key that opened"
+                            + " the connection: give each API key its own instanceName");
         }
         String refusal = isPull(request) ? refusal(pullCount, bytes) : null;
         if (refusal != null) {

@@ -90,7 +90,8 @@ final class RocketLink extends SocketAdapterClient {
         if (expectsLargeLogin || (headBytes <= Wire.MAX_BYTES_BEFORE_LOGIN && bytes.readableBytes() < headBytes)) {
             return expectsLargeLogin;
         } else if (headBytes > Wire.MAX_BYTES_BEFORE_LOGIN) {
-            disconnect("the client uses another protocol than Remoting, or the header of its first request is too large");
+            disconnect("the client uses another protocol than Remoting, or"
+                    + " the header of its first request is too large");
             return false;
         }
         Command head = decode(bytes.slice(bytes.readerIndex(), headBytes));
@@ -99,8 +100,8 @@ final class RocketLink extends SocketAdapterClient {
         } else if (head != null) {
             expectsLargeLogin = core.expectLargeLogin(frameBytes);
             if (!expectsLargeLogin) {
-                disconnect(
-                        "the client's first request exceeds gateway.maxFrameBytes, or the memory for clients without a login");
+                disconnect("the client's first request exceeds gateway.maxFrameBytes,"
+                        + " or the memory for clients without a login");
             }
         }
         return expectsLargeLogin;
@@ -322,7 +323,9 @@ final class RocketLink extends SocketAdapterClient {
     /** Sends the client a one-way request. */
     void tell(int code, Map<String, String> fields, byte[] body) {
         Command like = Objects.requireNonNull(first);
-        write(new Command(code, like.version(), 0, Command.ONE_WAY, like.binary(), "", fields, body), body.length > 0);
+        write(
+                new Command(code, like.version(), /* opaque= */ 0, Command.ONE_WAY, like.binary(), "", fields, body),
+                body.length > 0);
     }
 
     private void write(Command command, boolean hasMessages) {

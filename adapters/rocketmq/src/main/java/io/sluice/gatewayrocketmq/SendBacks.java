@@ -46,14 +46,14 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
             topics.requirePublish(target);
             return sends.holding(List.of(message), topics.getOrCreate(target))
                     .compose(topic -> isDead
-                            ? sends.append(topic, 0, List.of(message.retried()), false)
+                            ? sends.append(topic, /* partition= */ 0, List.of(message.retried()), /* oneWay= */ false)
                                     .map(Response.OK)
                             : sends.defer(
                                             topic,
-                                            0,
+                                            /* partition= */ 0,
                                             message.retried(),
                                             Deferral.afterDelay(Transactions.idOf(Sends.newId()), delayMs),
-                                            false)
+                                            /* oneWay= */ false)
                                     .map(Response.OK));
         });
     }
@@ -64,7 +64,7 @@ record SendBacks(RocketLink link, Topics topics, Sends sends) {
         return link.core
                 .streams()
                 .pollConcurrently(
-                        topic.from(position.partition(), position.offset(), 1, 1),
+                        topic.from(position.partition(), position.offset(), /* maxBytes= */ 1, /* maxCount= */ 1),
                         READ_WAIT_MS,
                         () -> new PulledMessages(link.wire, wanted, MessageFilter.ALL, null))
                 .map(polled -> {

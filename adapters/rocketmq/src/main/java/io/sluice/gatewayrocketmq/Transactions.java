@@ -184,14 +184,16 @@ final class Transactions {
             return;
         }
         long position = HexFormat.fromHexDigitsToLong(deferral.id());
-        RocketMessage message = StoredForm.read(item.content(), 0, item.storedMs(), () -> codec.id(position), room);
+        RocketMessage message =
+                StoredForm.read(item.content(), /* at= */ 0, item.storedMs(), () -> codec.id(position), room);
         message.properties().put(MessageProperties.PRODUCER_GROUP, deferral.owner());
         message.properties().put(MessageProperties.HALF_MESSAGE, "true");
         message.properties().put(MessageProperties.CHECK_COUNT, Integer.toString(Math.max(1, item.checkCount())));
         ByteBuf body = Unpooled.buffer();
         codec.write(
                 message,
-                new MessageCodec.Place(topic.name(), Math.max(0, deferral.partition()), 0, position, item.storedMs()),
+                new MessageCodec.Place(
+                        topic.name(), Math.max(0, deferral.partition()), /* offset= */ 0, position, item.storedMs()),
                 body);
         String key = message.property(MessageProperties.UNIQUE_KEY);
         link.tell(

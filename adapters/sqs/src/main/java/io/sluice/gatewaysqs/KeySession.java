@@ -37,8 +37,8 @@ final class KeySession implements AdapterClient {
             LinkTraits.of("sqs", Trait.INTERNAL, Trait.VISIBILITY_TIMEOUTS).withHeap(1_500, 0, 2_500);
     private static final Fault UNAVAILABLE = unavailable("its session ended");
 
-    private static final Fault TOO_MANY =
-            new Fault(Code.REQUEST_THROTTLED, "This API key has " + MAX_WAITING + " requests that still wait for a response.");
+    private static final Fault TOO_MANY = new Fault(
+            Code.REQUEST_THROTTLED, "This API key has " + MAX_WAITING + " requests that still wait for a response.");
 
     private final LoopServices services;
     private final AdapterSession gateway;

@@ -38,7 +38,7 @@ final class MoveTasks {
     void start(SqsRequest request) {
         Parameters parameters = request.parameters();
         String to = parameters.text(DESTINATION, "");
-        int perSecond = parameters.number(RATE, 0, 1, MAX_PER_SECOND);
+        int perSecond = parameters.number(RATE, /* otherwise= */ 0, /* min= */ 1, MAX_PER_SECOND);
         Found source = find(request, SOURCE, parameters.required(SOURCE));
         Found target = to.isEmpty() ? null : find(request, DESTINATION, to);
         if (source != null && QueueActions.sources(request, source.address()).isEmpty()) {
@@ -116,7 +116,7 @@ final class MoveTasks {
     /** A queue remembers its last task only. */
     void list(SqsRequest request) {
         Found source = find(request, SOURCE, request.parameters().required(SOURCE));
-        int unused = request.parameters().number("MaxResults", 1, 1, MAX_RESULTS);
+        int unused = request.parameters().number("MaxResults", /* otherwise= */ 1, /* min= */ 1, MAX_RESULTS);
         if (!request.isRefused() && source != null) {
             withLast(request, source, task -> {
                 JsonObject result = new JsonObject();

@@ -53,7 +53,7 @@ final class Receiving {
         }
         QueueSettings settings = queue.settings();
         Parameters parameters = request.parameters();
-        int max = parameters.number("MaxNumberOfMessages", 1, 1, MAX_MESSAGES);
+        int max = parameters.number("MaxNumberOfMessages", /* otherwise= */ 1, /* min= */ 1, MAX_MESSAGES);
         int waitSeconds = parameters.number("WaitTimeSeconds", settings.waitSeconds(), 0, MAX_WAIT_SECONDS);
         int visibleAfterSeconds =
                 parameters.number("VisibilityTimeout", settings.visibilitySeconds(), 0, MAX_VISIBILITY_SECONDS);

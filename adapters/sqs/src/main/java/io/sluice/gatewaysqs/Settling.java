@@ -30,7 +30,8 @@ final class Settling {
                 return new Settlement(Action.ACK, 0, handle);
             }
             parameters.required("VisibilityTimeout");
-            int seconds = parameters.number("VisibilityTimeout", 0, 0, Receiving.MAX_VISIBILITY_SECONDS);
+            int seconds = parameters.number(
+                    "VisibilityTimeout", /* otherwise= */ 0, /* min= */ 0, Receiving.MAX_VISIBILITY_SECONDS);
             return new Settlement(seconds == 0 ? Action.REQUEUE : Action.EXTEND, seconds * 1_000L, handle);
         }
 

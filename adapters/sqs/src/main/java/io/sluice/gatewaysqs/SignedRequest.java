@@ -70,8 +70,8 @@ final class SignedRequest implements RequestReceiver {
     private void serve(Credential.Signature credential, AuthResult.Granted granted, KnownKey key, Buffer body) {
         Principal principal = granted.principal();
         if (!loop.services.proven(request, principal.tenantId())) {
-            reply.refuseUnread(
-                    new Fault(Code.REQUEST_THROTTLED, "The node has no capacity for another connection of this tenant."));
+            reply.refuseUnread(new Fault(
+                    Code.REQUEST_THROTTLED, "The node has no capacity for another connection of this tenant."));
             return;
         }
         Checked<Call> read = WireProtocol.of(request.headers()).read(request.headers(), request.uri(), body);

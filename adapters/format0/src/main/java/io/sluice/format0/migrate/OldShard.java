@@ -140,12 +140,13 @@ final class OldShard {
     private void forEachRun(Old queue, Consumer<Placed> visitor) {
         returned(queue.call("subscription")).forEach(visitor);
         Old log = queue.field("log");
-        Consumer<Object> ready = run -> visitor.accept(new Placed(jars.wrap(run), State.READY, 0, 0, 0));
+        Consumer<Object> ready = run -> visitor.accept(
+                new Placed(jars.wrap(run), State.READY, /* notBeforeMs= */ 0, /* deliveries= */ 0, /* failures= */ 0));
         log.call("ready").call("forEach", ready);
         Map<?, ?> buckets = log.call("delayed").field("buckets").as(Map.class);
         buckets.forEach((dueMs, bucket) -> {
-            Consumer<Object> delayed =
-                    run -> visitor.accept(new Placed(jars.wrap(run), State.DELAYED, (Long) dueMs, 0, 0));
+            Consumer<Object> delayed = run -> visitor.accept(
+                    new Placed(jars.wrap(run), State.DELAYED, (Long) dueMs, /* deliveries= */ 0, /* failures= */ 0));
             jars.wrap(bucket).call("forEach", delayed);
         });
     }
@@ -156,7 +157,8 @@ final class OldShard {
         for (Old subscriber : subscription.call("subscribers").elements()) {
             for (Old lease : subscriber.call("leases").elements()) {
                 int deliveries = lease.count("deliveryCount");
-                runs.add(new Placed(lease.call("run"), State.RETURNED, 0, deliveries, deliveries - 1));
+                runs.add(new Placed(
+                        lease.call("run"), State.RETURNED, /* notBeforeMs= */ 0, deliveries, deliveries - 1));
             }
         }
         for (Old waiting : subscription.call("room").call("all").elements()) {
@@ -172,7 +174,12 @@ final class OldShard {
         Old run = placed.run();
         long publishedMs = run.number("publishedMs");
         Item.DeadLetter dead = run.is("moved")
-                ? new Item.DeadLetter(deadLetterSource, DeadLetterReason.FAILED.wire(), 0, 0, publishedMs)
+                ? new Item.DeadLetter(
+                        deadLetterSource,
+                        DeadLetterReason.FAILED.wire(),
+                        /* deliveries= */ 0,
+                        /* failures= */ 0,
+                        publishedMs)
                 : null;
         Old slice = messagesOf(run.number("index")).call("slice", run.count("ordinal"), run.count("count"));
         ByteBuffer messages = Format0Messages.toCurrent(slice.as(ByteBuffer.class));

@@ -60,7 +60,12 @@ final class DescribeConfigsHandler implements KafkaHandler {
         }
         for (BrokerConfig config : BrokerConfig.ALL) {
             configs.add(new ShownConfig(
-                    config.key(), config.kind(), config.override(topics), config.key(), config.standard(), false));
+                    config.key(),
+                    config.kind(),
+                    config.override(topics),
+                    config.key(),
+                    config.standard(),
+                    /* readOnly= */ false));
         }
         if (broker.name().isEmpty()) {
             configs.removeIf(config -> config.override() == null);

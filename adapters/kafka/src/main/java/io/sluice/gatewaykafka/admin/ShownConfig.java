@@ -26,7 +26,7 @@ record ShownConfig(
     private record Synonym(String key, String value, int source) {}
 
     static ShownConfig fixed(String key, ConfigKind kind, String value) {
-        return new ShownConfig(key, kind, null, key, value, true);
+        return new ShownConfig(key, kind, null, key, value, /* readOnly= */ true);
     }
 
     /** Tools size their records by {@code max.message.bytes}, so its default shows no more than a record may have. */
@@ -42,7 +42,12 @@ record ShownConfig(
             String override = overrides.get(config.key());
             if (override != null || !config.isObsolete()) {
                 configs.add(new ShownConfig(
-                        config.key(), config.kind(), override, config.brokerKey(), standardOf(config, topics), false));
+                        config.key(),
+                        config.kind(),
+                        override,
+                        config.brokerKey(),
+                        standardOf(config, topics),
+                        /* readOnly= */ false));
             }
         }
         return configs;

@@ -21,7 +21,7 @@ final class FindCoordinatorHandler implements KafkaHandler {
     private static final int GROUP = 0;
     private static final int TRANSACTION = 1;
 
-    private static final Broker NOBODY = new Broker(-1, "", -1, null);
+    private static final Broker NOBODY = new Broker(/* id= */ -1, "", /* port= */ -1, null);
 
     /** The coordinator or the error, which is the same for all keys of a request. */
     private record Found(

@@ -211,7 +211,8 @@ final class PendingBatch {
     private @Nullable BatchRefusal checkRecords(ProducedBatch batch, TopicConfigs configs, long nowMs) {
         if (configs.compacted() && batch.firstKeylessIndex() >= 0) {
             blamed = guilty(position -> KafkaOrigin.key(content, position) == null);
-            return new BatchRefusal(KafkaError.INVALID_RECORD, "the topic is compacted: give each record a message key");
+            return new BatchRefusal(
+                    KafkaError.INVALID_RECORD, "the topic is compacted: give each record a message key");
         }
         long eitherMs = configs.number(KafkaConfig.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS);
         long afterMs = Math.min(eitherMs, configs.number(KafkaConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS));

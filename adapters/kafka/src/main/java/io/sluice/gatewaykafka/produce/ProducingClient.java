@@ -62,10 +62,10 @@ final class ProducingClient implements AdapterAppender.Listener, RecordSender {
 
     private static final long LANE_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final String GIVEN_BACK =
-            "batches were refused just before their request timeout, since they still waited for a rate limit, for memory or"
-                    + " for a shard. Raise request.timeout.ms and delivery.timeout.ms, buffer fewer records, or have"
-                    + " the operator raise the tenant's publish rates";
+    private static final String GIVEN_BACK = "batches were refused just before their request timeout, since"
+            + " they still waited for a rate limit, for memory or"
+            + " for a shard. Raise request.timeout.ms and delivery.timeout.ms, buffer fewer records, or have"
+            + " the operator raise the tenant's publish rates";
 
     final AdapterAppender appender;
 

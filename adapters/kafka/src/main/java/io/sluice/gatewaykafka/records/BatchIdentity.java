@@ -27,7 +27,7 @@ public record BatchIdentity(@Nullable Stamp stamp, long beginning) {
                             producerId,
                             batch.getShort(BatchLayout.PRODUCER_EPOCH_AT),
                             batch.getInt(BatchLayout.SEQUENCE_AT),
-                            false,
+                            /* leads= */ false,
                             (batch.getShort(BatchLayout.ATTRIBUTES_AT) & BatchLayout.TRANSACTIONAL) != 0),
                     0);
         }

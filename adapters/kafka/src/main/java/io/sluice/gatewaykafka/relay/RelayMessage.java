@@ -62,11 +62,11 @@ record RelayMessage(Kind kind, CallId call, int from, int totalBytes, byte[] bod
     }
 
     RelayMessage(Kind kind, CallId call, byte[] body) {
-        this(kind, call, 0, body.length, body);
+        this(kind, call, /* from= */ 0, body.length, body);
     }
 
     static RelayMessage askForPiece(Kind kind, CallId call, int from) {
-        return new RelayMessage(kind, call, from, 0, new byte[0]);
+        return new RelayMessage(kind, call, from, /* totalBytes= */ 0, new byte[0]);
     }
 
     static RelayMessage piece(Kind kind, CallId call, byte[] whole, int from) {

@@ -63,7 +63,8 @@ final class RelayedClient implements KafkaClient, AdapterClient {
 
     /** False if this node serves no clients now, or not this tenant. */
     boolean logIn() {
-        gateway.core.open(new Login(request.login(), request.clientId(), 0, 0, new byte[0]));
+        gateway.core.open(
+                new Login(request.login(), request.clientId(), /* silenceMs= */ 0, /* features= */ 0, new byte[0]));
         if (gateway.isLoggedIn()) {
             request.login().permissions().forEach(text -> heap().add(PERMISSION_BYTES + 2L * TextHeap.bytes(text)));
         }

@@ -76,7 +76,8 @@ public final class TopicLookup {
                     null, KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "group '" + group + "' has no topic '" + name + "'");
         } else if (!isStream(first)) {
             return invalid("queue " + group + "/" + queue + " has the queue type '"
-                    + first.options().get(QueueOption.FORM) + "': set its option form to 'stream', or choose another name");
+                    + first.options().get(QueueOption.FORM)
+                    + "': set its option form to 'stream', or choose another name");
         }
         KafkaTopic topic = new KafkaTopic(tenant, home, queue, first);
         return topic.name().equals(name)

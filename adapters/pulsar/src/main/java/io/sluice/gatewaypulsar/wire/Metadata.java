@@ -22,10 +22,26 @@ final class Metadata {
     static final int BODY_SIZE = 3;
 
     /** Of a message by itself. */
-    static final Layout PLAIN = new Layout(4, 6, 17, 18, 12, SEQUENCE, 25, 30);
+    static final Layout PLAIN = new Layout(
+            /* properties= */ 4,
+            /* key= */ 6,
+            /* keyIsBase64= */ 17,
+            /* orderingKey= */ 18,
+            /* eventTime= */ 12,
+            SEQUENCE,
+            /* nullValue= */ 25,
+            /* nullKey= */ 30);
 
     /** Of a message within a batch. */
-    static final Layout BATCHED = new Layout(1, 2, 6, 7, 5, 8, 9, 10);
+    static final Layout BATCHED = new Layout(
+            /* properties= */ 1,
+            /* key= */ 2,
+            /* keyIsBase64= */ 6,
+            /* orderingKey= */ 7,
+            /* eventTime= */ 5,
+            /* sequence= */ 8,
+            /* nullValue= */ 9,
+            /* nullKey= */ 10);
 
     /** The fields that each message has of its own. */
     record Layout(

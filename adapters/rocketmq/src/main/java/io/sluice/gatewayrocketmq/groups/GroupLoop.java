@@ -85,7 +85,8 @@ final class GroupLoop {
         return failure == GroupSessionState.Failure.FULL
                 ? Refusal.of(
                         ErrorCode.QUOTA_EXCEEDED,
-                        GroupSessionState.withDeletionAdvice("the consumer group has reached a size or heap limit: see the tenant's events"))
+                        GroupSessionState.withDeletionAdvice(
+                                "the consumer group has reached a size or" + " heap limit: see the tenant's events"))
                 : Refusal.of(ErrorCode.UNAVAILABLE, NOT_HERE);
     }
 

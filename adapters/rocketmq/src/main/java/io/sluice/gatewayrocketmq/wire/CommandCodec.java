@@ -63,7 +63,7 @@ public final class CommandCodec {
                     slice(map, map.readUnsignedShort()).toString(UTF_8),
                     slice(map, map.readInt()).toString(UTF_8));
         }
-        return new Command(code, version, opaque, flag, true, remark, fields, body);
+        return new Command(code, version, opaque, flag, /* binary= */ true, remark, fields, body);
     }
 
     /** @throws IndexOutOfBoundsException also for a negative length */

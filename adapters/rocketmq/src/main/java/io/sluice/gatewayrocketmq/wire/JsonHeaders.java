@@ -52,7 +52,7 @@ final class JsonHeaders {
                 default -> in.skipChildren();
             }
         }
-        return new Command(code, version, opaque, flag, false, remark, fields, body);
+        return new Command(code, version, opaque, flag, /* binary= */ false, remark, fields, body);
     }
 
     private static void readFields(JsonParser in, Map<String, String> fields) throws IOException {

@@ -90,7 +90,7 @@ public final class StoredForm {
             properties.putIfAbsent(MessageProperties.KEYS, key);
         }
         return origin == null
-                ? new RocketMessage(0, publishedMs, host, 0, properties, body)
+                ? new RocketMessage(/* flag= */ 0, publishedMs, host, /* reconsumeTimes= */ 0, properties, body)
                 : new RocketMessage(
                         origin.getInt(0),
                         origin.getLong(Integer.BYTES),

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  * no effect here.
  */
 enum QueueAttribute {
-    DELAY_SECONDS("DelaySeconds", 0, 900, "0", QueueOption.DELAY_MS),
-    MAXIMUM_MESSAGE_SIZE("MaximumMessageSize", 1_024, 1 << 20, "1048576", null),
-    MESSAGE_RETENTION_PERIOD("MessageRetentionPeriod", 60, 1_209_600, "345600", QueueOption.TTL_MS),
-    RECEIVE_MESSAGE_WAIT_TIME_SECONDS("ReceiveMessageWaitTimeSeconds", 0, 20, "0", null),
-    VISIBILITY_TIMEOUT("VisibilityTimeout", 0, 43_200, "30", null),
+    DELAY_SECONDS("DelaySeconds", /* min= */ 0, /* max= */ 900, "0", QueueOption.DELAY_MS),
+    MAXIMUM_MESSAGE_SIZE("MaximumMessageSize", /* min= */ 1_024, /* max= */ 1 << 20, "1048576", null),
+    MESSAGE_RETENTION_PERIOD(
+            "MessageRetentionPeriod", /* min= */ 60, /* max= */ 1_209_600, "345600", QueueOption.TTL_MS),
+    RECEIVE_MESSAGE_WAIT_TIME_SECONDS("ReceiveMessageWaitTimeSeconds", /* min= */ 0, /* max= */ 20, "0", null),
+    VISIBILITY_TIMEOUT("VisibilityTimeout", /* min= */ 0, /* max= */ 43_200, "30", null),
     /** Shown with a master key only. */
-    KMS_DATA_KEY_REUSE_PERIOD_SECONDS("KmsDataKeyReusePeriodSeconds", 60, 86_400, "300", null),
+    KMS_DATA_KEY_REUSE_PERIOD_SECONDS("KmsDataKeyReusePeriodSeconds", /* min= */ 60, /* max= */ 86_400, "300", null),
     KMS_MASTER_KEY_ID("KmsMasterKeyId", false, ""),
     POLICY("Policy", false, ""),
     REDRIVE_ALLOW_POLICY("RedriveAllowPolicy", false, ""),

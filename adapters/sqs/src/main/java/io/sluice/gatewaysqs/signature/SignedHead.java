@@ -111,7 +111,8 @@ public record SignedHead(String accessKeyId, String scope, String time, byte[] s
     }
 
     private static Checked<SignedHead> noTokens() {
-        return refused(Code.INVALID_CLIENT_TOKEN_ID, "Session tokens are not supported: use an API key that Sluice issued.");
+        return refused(
+                Code.INVALID_CLIENT_TOKEN_ID, "Session tokens are not supported: use an API key that Sluice issued.");
     }
 
     /** @param needed headers that must be signed */

@@ -95,7 +95,9 @@ final class PartitionReader implements AutoCloseable {
 
     /** Acks the messages before that offset. Acks whole batches, since single acks would split later deliveries. */
     void release(long next) {
-        for (BufferedBatch first = buffered.peek(); first != null && first.lastOffset() < next; first = buffered.peek()) {
+        for (BufferedBatch first = buffered.peek();
+                first != null && first.lastOffset() < next;
+                first = buffered.peek()) {
             budget.release(buffered.remove().bytes());
             first.batch().ackAll();
         }

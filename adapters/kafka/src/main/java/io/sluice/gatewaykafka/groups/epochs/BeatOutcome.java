@@ -17,7 +17,7 @@ public record BeatOutcome(
         int intervalMs,
         @Nullable Set<AssignedPartition> assignment) {
     public static BeatOutcome refused(KafkaError error, @Nullable String message) {
-        return new BeatOutcome(error, message, null, 0, 0, null);
+        return new BeatOutcome(error, message, null, /* epoch= */ 0, /* intervalMs= */ 0, null);
     }
 
     /** Returns the response for a member that the group does not have. Clients rejoin after the error. */
@@ -28,6 +28,6 @@ public record BeatOutcome(
     }
 
     static BeatOutcome left(MemberBeat beat) {
-        return new BeatOutcome(KafkaError.NONE, null, beat.who().memberId(), beat.epoch(), 0, null);
+        return new BeatOutcome(KafkaError.NONE, null, beat.who().memberId(), beat.epoch(), /* intervalMs= */ 0, null);
     }
 }

@@ -123,7 +123,14 @@ record ClassicMembers(EpochMembership group) {
                 Objects.requireNonNull(member.classic).assignor());
         return group.afterStoring(
                 member.id(),
-                new JoinOutcome(KafkaError.NONE, member.epoch, protocol, "", false, member.id(), List.of()));
+                new JoinOutcome(
+                        KafkaError.NONE,
+                        member.epoch,
+                        protocol,
+                        "",
+                        /* skipsAssignment= */ false,
+                        member.id(),
+                        List.of()));
     }
 
     private void moveTowardsTarget(EpochMember member, Set<AssignedPartition> owned) {

@@ -177,8 +177,7 @@ public final class EpochMembership implements GroupMembers {
         KafkaError error = checkRoom(asked, known);
         if (error != KafkaError.NONE) {
             return BeatOutcome.refused(
-                    error,
-                    "the consumer group " + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : NO_HEAP));
+                    error, "the consumer group " + (error == KafkaError.GROUP_MAX_SIZE_REACHED ? FULL : NO_HEAP));
         }
         boolean enters = known == null || known.paused || known.classic != null;
         EpochMember member = accept(asked, known, enters, catalog);

@@ -169,7 +169,8 @@ final class RosterWriter {
         entryBytes.clear();
         totalBytes = 0;
         return host.replace(head, Map.of())
-                .onSuccess(done -> host.report("cannot store its members within its size or heap limit, so a change of its coordinator will"
+                .onSuccess(done -> host.report("cannot store its members within its size or heap"
+                        + " limit, so a change of its coordinator will"
                         + " pause it for a session timeout"));
     }
 }

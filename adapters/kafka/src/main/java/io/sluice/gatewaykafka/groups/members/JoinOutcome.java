@@ -17,6 +17,13 @@ public record JoinOutcome(
         String memberId,
         List<MemberSummary> members) {
     public static JoinOutcome refused(KafkaError error, String memberId) {
-        return new JoinOutcome(error, -1, GroupProtocol.UNNAMED, "", false, memberId, List.of());
+        return new JoinOutcome(
+                error,
+                /* generation= */ -1,
+                GroupProtocol.UNNAMED,
+                "",
+                /* skipsAssignment= */ false,
+                memberId,
+                List.of());
     }
 }
