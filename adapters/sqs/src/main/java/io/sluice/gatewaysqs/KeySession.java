@@ -101,7 +101,7 @@ final class KeySession implements AdapterClient {
 
     /** The caller of a send has hung up. */
     void senderLeft() {
-        gateway.reportIfHeld("a caller disconnected");
+        gateway.reportIfHeld("a caller hung up");
     }
 
     <T> void request(Function<Operations, Future<T>> request, Consumer<T> received, Waiter waiter) {

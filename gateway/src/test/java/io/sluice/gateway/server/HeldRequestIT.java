@@ -73,6 +73,6 @@ final class HeldRequestIT {
     void theUsualTimeoutOutlastsTheRateAndACallerThatHangsUpLeavesAnEvent() throws Exception {
         assertThatThrownBy(() -> request("", 7)).isInstanceOf(HttpTimeoutException.class);
         Eventually.holds("the event", () -> !timeouts().isEmpty());
-        assertThat(timeouts()).singleElement().asString().contains("a caller disconnected", LIMIT);
+        assertThat(timeouts()).singleElement().asString().contains("a caller hung up", LIMIT);
     }
 }
