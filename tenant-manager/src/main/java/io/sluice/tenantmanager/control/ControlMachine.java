@@ -38,7 +38,7 @@ import io.sluice.tenantmanager.control.rules.ShareUpkeep;
 import io.sluice.tenantmanager.control.rules.SoftDeleteRules;
 import io.sluice.tenantmanager.control.rules.TenantRules;
 import io.sluice.tenantmanager.control.state.AuditRecord;
-import io.sluice.tenantmanager.control.state.ClientCreatedCounts;
+import io.sluice.tenantmanager.control.state.ClientMade;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
@@ -141,13 +141,13 @@ public final class ControlMachine {
      * Like {@link #preview(ControlCommand)}, and also checks the quotas that count temporary queues and clients'
      * subscriptions.
      */
-    public ControlResult preview(ControlCommand command, @Nullable ClientCreatedCounts clientMade, String who) {
+    public ControlResult preview(ControlCommand command, @Nullable ClientMade clientMade, String who) {
         return preview(command, clientMade, who, Set.of());
     }
 
     /** Previews a command as if the offers and links in {@code unshared} had been removed. */
     public ControlResult preview(
-            ControlCommand command, @Nullable ClientCreatedCounts clientMade, String who, Set<String> unshared) {
+            ControlCommand command, @Nullable ClientMade clientMade, String who, Set<String> unshared) {
         Refused newer = refuseNewer(command);
         if (newer != null) {
             return newer;
@@ -159,7 +159,7 @@ public final class ControlMachine {
     }
 
     private static @Nullable Refused decide(
-            ChangeSet pending, ControlCommand command, @Nullable ClientCreatedCounts clientMade) {
+            ChangeSet pending, ControlCommand command, @Nullable ClientMade clientMade) {
         if (command instanceof LimitCommand limits) {
             return LimitRuleChanges.decide(pending, limits);
         } else if (command instanceof ShareCommand share) {

@@ -28,7 +28,7 @@ import io.sluice.tenantmanager.control.command.RecordBackup;
 import io.sluice.tenantmanager.control.command.RecordUsage;
 import io.sluice.tenantmanager.control.command.ShareCommand;
 import io.sluice.tenantmanager.control.command.SoftDeleteCommand;
-import io.sluice.tenantmanager.control.state.ClientCreatedCounts;
+import io.sluice.tenantmanager.control.state.ClientMade;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -142,7 +142,7 @@ public final class EntryCodec {
             String from,
             String requestId,
             JsonNode body,
-            @Nullable ClientCreatedCounts clientMade) {}
+            @Nullable ClientMade clientMade) {}
 
     private static final class OptionsToMap extends StdConverter<QueueOptions, Map<String, Object>> {
         @Override

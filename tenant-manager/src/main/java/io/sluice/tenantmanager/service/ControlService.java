@@ -15,7 +15,7 @@ import io.sluice.tenantmanager.control.command.ControlResult;
 import io.sluice.tenantmanager.control.command.NodeCommand;
 import io.sluice.tenantmanager.control.placement.ShardTask;
 import io.sluice.tenantmanager.control.state.AuditRecord;
-import io.sluice.tenantmanager.control.state.ClientCreatedCounts;
+import io.sluice.tenantmanager.control.state.ClientMade;
 import io.sluice.tenantmanager.control.state.ControlEntry;
 import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.directory.KeyRing;
@@ -235,9 +235,7 @@ public final class ControlService implements AutoCloseable {
     /** Previews the command as if the offers and links in {@code unshared} were removed. */
     public ControlResult preview(ControlCommand command, String who, Set<String> unshared) {
         ControlResult.Refused full = heap.growth(command).refused();
-        return full != null
-                ? full
-                : machine.preview(command, ClientCreatedCounts.of(command, state, shards), who, unshared);
+        return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards), who, unshared);
     }
 
     /**
@@ -296,8 +294,7 @@ public final class ControlService implements AutoCloseable {
     }
 
     private Future<Void> send(String id, ControlCommand command, String who, String from) {
-        ControlEntry entry =
-                new ControlEntry(nowMs(), who, from, id, command, ClientCreatedCounts.of(command, state, shards));
+        ControlEntry entry = new ControlEntry(nowMs(), who, from, id, command, ClientMade.of(command, state, shards));
         return proposals.propose(codec.encode(entry));
     }
 

@@ -17,7 +17,7 @@ public record ControlEntry(
         String from,
         String requestId,
         ControlCommand command,
-        @Nullable ClientCreatedCounts clientMade) {
+        @Nullable ClientMade clientMade) {
     public ControlEntry(long timeMs, String who, String from, String requestId, ControlCommand command) {
         this(timeMs, who, from, requestId, command, null);
     }

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptions the number of subscriptions that no definition declares
  * @param mostSubscriptions the proposer's {@code groups.maxSubscriptionsPerTenant}
  */
-public record ClientCreatedCounts(int localQueues, long subscriptions, int mostSubscriptions) {
+public record ClientMade(int localQueues, long subscriptions, int mostSubscriptions) {
 
     /** Returns the counts for a command, or null if it needs none or the cluster's format version cannot log them. */
-    public static @Nullable ClientCreatedCounts of(ControlCommand command, ControlState state, DataShards shards) {
+    public static @Nullable ClientMade of(ControlCommand command, ControlState state, DataShards shards) {
         if (!state.has(FormatFeature.QUOTAS_ACROSS_SHARDS)
                 || NamedQueues.of(command).findAny().isEmpty()
                         && !(command instanceof SoftDeleteCommand.UndeleteItem)) {
@@ -43,7 +43,7 @@ public record ClientCreatedCounts(int localQueues, long subscriptions, int mostS
         // briefly count twice.
         long confirmed = tenant == null ? 0 : confirmedSubscriptions(state, tenant);
         return shards.census(tenant == null ? 0 : tenant.id())
-                .map(census -> new ClientCreatedCounts(
+                .map(census -> new ClientMade(
                         census.counts().localQueues(),
                         Math.max(0, census.counts().subscriptions() - confirmed),
                         census.mostSubscriptions()))
