@@ -2,12 +2,14 @@ package io.sluice.client;
 
 import java.util.Objects;
 
-/**
- * How a {@link DurableAddress} works; start from {@link #DEFAULT}.
- */
+/** The options of a {@link DurableAddress}. Start from {@link #DEFAULT}. Each {@code with} method returns a copy. */
 public final class AddressOptions {
-    public static final AddressOptions DEFAULT =
-            new AddressOptions(false, 30_000, 1, PublisherOptions.DEFAULT, ConsumerOptions.DEFAULT);
+    public static final AddressOptions DEFAULT = new AddressOptions(
+            /* localOnly= */ false,
+            /* timeoutMs= */ 30_000,
+            /* concurrency= */ 1,
+            PublisherOptions.DEFAULT,
+            ConsumerOptions.DEFAULT);
 
     private final boolean localOnly;
     private final long timeoutMs;
@@ -28,30 +30,31 @@ public final class AddressOptions {
         this.consumer = Objects.requireNonNull(consumer, "consumer");
     }
 
-    /** On a clustered event bus, takes messages only from this process, or sends them only to it. */
+    /** Sets whether the address exchanges messages only with this process, if the event bus is clustered. */
     public AddressOptions withLocalOnly(boolean value) {
         return new AddressOptions(value, timeoutMs, concurrency, publisher, consumer);
     }
 
-    /** From a queue: how long the handler of the address may take to reply, 30 s by default. */
+    /** Sets how long the address's handler may take to reply to a message from a queue. The default is 30 s. */
     public AddressOptions withTimeoutMs(long value) {
         return new AddressOptions(localOnly, value, concurrency, publisher, consumer);
     }
 
     /**
-     * From a queue: most requests without a reply. With the default, 1, messages come in their order, but later ones
-     * overtake one that failed or timed out. In a queue with {@code orderByKey}, those of its key do not.
+     * Sets how many messages from a queue may wait for their replies at once. With the default, 1, messages arrive in
+     * order, but later messages overtake one that failed or timed out. In a queue with {@code orderByKey}, later
+     * messages with the same message key do not overtake it.
      */
     public AddressOptions withConcurrency(int value) {
         return new AddressOptions(localOnly, timeoutMs, value, publisher, consumer);
     }
 
-    /** To a queue: the options of the publisher. */
+    /** Sets the options of the publisher that sends the address's messages to a queue. */
     public AddressOptions withPublisher(PublisherOptions value) {
         return new AddressOptions(localOnly, timeoutMs, concurrency, value, consumer);
     }
 
-    /** From a queue: the prefetch, and the subscription of a topic. */
+    /** Sets the options of the consumer that reads the queue: its prefetch, and its subscription of a topic. */
     public AddressOptions withConsumer(ConsumerOptions value) {
         return new AddressOptions(localOnly, timeoutMs, concurrency, publisher, value);
     }

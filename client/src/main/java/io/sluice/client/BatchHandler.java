@@ -1,15 +1,19 @@
 package io.sluice.client;
 
-/** Takes messages as they came in frames, for speed; in order, on one thread at a time. */
+/**
+ * Handles messages in the batches in which they arrived, which is faster than handling them one by one. Calls are made
+ * in order, on one thread at a time.
+ */
 @FunctionalInterface
 public interface BatchHandler {
     /**
-     * May block, and may ack or give back at any later time on any thread.
+     * Handles one batch. This method may block. The application may settle the messages at any later time, on any
+     * thread.
      *
-     * <p>When it throws, the message that caused it is not known. So those that it had neither acked nor given back
-     * return to the queue without a failure. Messages that were delivered before come in batches of one, and one that
-     * throws alone has failed: see {@link DeliveryHandler#onDelivery}. What was thrown is reported to
-     * {@link ClientListener#onError}.
+     * <p>If this method throws, the client cannot determine which message caused the exception. It therefore releases
+     * the unsettled messages of the batch, which does not count as a failure. Redelivered messages arrive in batches of
+     * one. If this method throws for a batch of one, that message has failed: see {@link DeliveryHandler#onDelivery}.
+     * The exception is reported to {@link ClientListener#onError}.
      */
     void onDeliveries(DeliveryBatch batch) throws Exception;
 }

@@ -17,24 +17,24 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text in a state queue that changes atomically with published messages. A program stores in it how far it has copied
- * some input, and so publishes that input once, however long it is down.
+ * A text value in a state queue that changes atomically with published messages. A program stores in it how far it has
+ * copied some input. The program then publishes that input exactly once, however long it is down.
  *
- * <p>One client at a time holds the current value as an unacked message. Each transaction acks that message and
- * publishes the next value. So the server refuses the transactions of a former holder.
+ * <p>One client at a time owns the checkpoint: it has the current value as an unacked message. Each transaction acks
+ * that message and publishes the next value. The server therefore refuses the transactions of a former owner.
  *
- * <p>Methods block for up to a minute, not counting the time in which the server holds the client back, and throw
- * {@link SluiceException}. After a failure, close the checkpoint and open it again: its value tells whether the last
+ * <p>Methods block for up to a minute, not counting the time in which the server delays the client, and throw
+ * {@link SluiceException}. After a failure, close the checkpoint and open it again: its value shows whether the last
  * transaction was stored. <em>Confined to:</em> one thread at a time.
  */
 public final class Checkpoint implements AutoCloseable {
-    /** Most messages beside the value in one transaction. */
+    /** The maximum number of messages in one transaction, not counting the checkpoint's value. */
     public static final int MAX_MESSAGES = 1_023;
 
     private static final long WAIT_MS = 60_000;
     private static final long POLL_MS = 200;
 
-    /** After these, nothing was stored. */
+    /** The error codes which prove that nothing of a transaction was stored. */
     private static final Set<ErrorCode> REFUSALS =
             Set.of(ErrorCode.QUOTA_EXCEEDED, ErrorCode.THROTTLED, ErrorCode.TOO_LARGE, ErrorCode.FORBIDDEN);
 
@@ -48,7 +48,7 @@ public final class Checkpoint implements AutoCloseable {
     private @Nullable Delivery acked;
     private @Nullable CompletableFuture<Confirmation> outcome;
 
-    /** A token that no other write has, a space, and the value. */
+    /** The body of the checkpoint's message: a token that is unique to one write, a space, and the value. */
     private String stored = "";
 
     private Checkpoint(SluiceClient client, String queue, String id, String filter) {
@@ -66,10 +66,11 @@ public final class Checkpoint implements AutoCloseable {
     }
 
     /**
-     * Makes a checkpoint with an empty value. Store the returned id with your input before you publish any of it.
+     * Creates a checkpoint with an empty value, and returns its id. Store the id with your input before you publish any
+     * of the input.
      *
      * @param queue {@code group/queue} of a state queue
-     * @param prefix of the id, for people: a name of at most 40 characters
+     * @param prefix a readable name of at most 40 characters, with which the id begins
      */
     public static String create(SluiceClient client, String queue, String prefix) throws InterruptedException {
         String id = prefix + "." + token();
@@ -86,10 +87,10 @@ public final class Checkpoint implements AutoCloseable {
     }
 
     /**
-     * Makes a checkpoint again, with an empty value, if the queue has lost it by a restore or a purge.
+     * Recreates a checkpoint with an empty value, if a restore or a purge has removed it from the queue.
      *
-     * @return whether it was gone
-     * @throws SluiceException {@code ALREADY_EXISTS} while another client holds it
+     * @return whether the checkpoint was missing
+     * @throws SluiceException {@code ALREADY_EXISTS} while another client has the checkpoint open
      */
     public static boolean createIfGone(SluiceClient client, String queue, String id) throws InterruptedException {
         try (Checkpoint probe = new Checkpoint(client, queue, id, id + ".#")) {
@@ -98,7 +99,8 @@ public final class Checkpoint implements AutoCloseable {
                 return false;
             }
             requireUndivided(client, queue, id);
-            // Keys take turns. So a checkpoint that is only slow arrives before another key has arrived three times.
+            // A state queue delivers its message keys in rotation. So a checkpoint that exists arrives before another
+            // key has arrived three times.
             String marker = id + ".probe";
             for (int turn = 0; turn < 3 && (next == null || !next.key().equals(id)); turn++) {
                 confirm(
@@ -118,7 +120,7 @@ public final class Checkpoint implements AutoCloseable {
         }
     }
 
-    /** Keys take no turns across partitions. */
+    /** Throws if the queue has partitions, because message keys are delivered in rotation only within a partition. */
     private static void requireUndivided(SluiceClient client, String queue, String id) {
         if (Partitions.numberIn(QueueAddress.of(queue).group()) != Partitions.ALL) {
             return;
@@ -141,7 +143,7 @@ public final class Checkpoint implements AutoCloseable {
         return delivery == null ? client.transaction() : client.transaction().ack(delivery);
     }
 
-    /** The next message of the same subscription. */
+    /** Waits for the next delivery. Throws if none arrives, or if the consumer has subscribed again meanwhile. */
     private Delivery nextAfter(@Nullable Delivery before) throws InterruptedException {
         Delivery next = next();
         if (next == null || (before != null && before.generation() != next.generation())) {
@@ -150,7 +152,7 @@ public final class Checkpoint implements AutoCloseable {
         return next;
     }
 
-    /** Deletes a checkpoint that nobody holds or will open again. */
+    /** Deletes a checkpoint. No client may have it open, or open it later. */
     public static void delete(SluiceClient client, String queue, String id) throws InterruptedException {
         confirm(
                 client,
@@ -158,9 +160,10 @@ public final class Checkpoint implements AutoCloseable {
     }
 
     /**
-     * Takes a checkpoint and reads its value.
+     * Takes ownership of a checkpoint and reads its value.
      *
-     * @throws SluiceException {@code ALREADY_EXISTS} while another client holds it, {@code NOT_FOUND} if it is gone
+     * @throws SluiceException {@code ALREADY_EXISTS} while another client has the checkpoint open, {@code NOT_FOUND} if
+     *     the checkpoint does not exist
      */
     public static Checkpoint open(SluiceClient client, String queue, String id) throws InterruptedException {
         Checkpoint checkpoint = new Checkpoint(client, queue, id, id);
@@ -181,7 +184,7 @@ public final class Checkpoint implements AutoCloseable {
         }
     }
 
-    /** The value that was read, or last given to {@link #commit}. */
+    /** Returns the value that was read by {@link #open}, or last passed to {@link #commit}. */
     public String value() {
         return stored.substring(stored.indexOf(' ') + 1);
     }
@@ -207,8 +210,8 @@ public final class Checkpoint implements AutoCloseable {
     }
 
     /**
-     * Whether {@link #commit} may be called. That is also so after a limit or a permission has refused a transaction:
-     * the checkpoint then has its former value, and need not be opened again.
+     * Returns whether {@link #commit} may be called. This is also true after the server has refused a transaction
+     * because of a limit or a permission. The checkpoint then has its former value, and need not be opened again.
      */
     public boolean isHeld() {
         return held != null;
@@ -230,7 +233,7 @@ public final class Checkpoint implements AutoCloseable {
             throw e;
         }
         Delivery next = next();
-        // The client subscribes again by itself, and another holder may have come and gone meanwhile.
+        // The client subscribes again automatically, and another client may have changed the value meanwhile.
         if (next == null || !new String(next.body(), StandardCharsets.UTF_8).equals(stored)) {
             throw new SluiceException(ErrorCode.CONFLICT, "this client no longer holds checkpoint " + id);
         }
@@ -269,7 +272,7 @@ public final class Checkpoint implements AutoCloseable {
         return Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
     }
 
-    /** Lets another client take it. */
+    /** Closes the checkpoint, so that another client can open it. */
     @Override
     public void close() {
         consumer.close();

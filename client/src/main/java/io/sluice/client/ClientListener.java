@@ -1,30 +1,39 @@
 package io.sluice.client;
 
-/** Told about what happens beside publishes and deliveries, on the client's callback thread, one call at a time. */
+/**
+ * Receives a client's state changes, throttling notices and background errors. Calls are made on the client's callback
+ * thread, one at a time.
+ */
 public interface ClientListener {
-    /** Listens to nothing. */
+    /** A listener that ignores all calls. */
     ClientListener NONE = new ClientListener() {};
 
+    /** Called when the client connects, loses its connection, or closes. */
     default void onStateChange(ClientState state) {}
 
-    /** A rate limit holds this client back; said once an episode. */
+    /** Called once for each period in which a rate limit throttles this client. */
     default void onThrottled(Throttle throttle) {}
 
     /**
-     * Something went wrong that no future or exception reports: a lost connection, a damaged message, a handler that
-     * threw, a server without disk space, to which messages are sent again until it has some.
+     * Called for an error that no future or exception reports. Examples are a lost connection, a damaged message and a
+     * handler that threw. Another is a server without disk space, to which the client resends messages until it has
+     * space again.
      */
     default void onError(Throwable error) {}
 
     /**
-     * @param limit for example {@code publish.messagesPerSecond}
-     * @param scope what the limit is set on, for example {@code tenant}
-     * @param waitMs about when this client's turn comes
-     * @param tokensLeft what may still pass at once; negative while the tenant has used more than the rate allows
-     * @param perSecond what the limit allows, 0 where it is no rate or the server did not say it
+     * Describes the rate limit that throttles a client.
+     *
+     * @param limit the name of the limit, for example {@code publish.messagesPerSecond}
+     * @param scope the object on which the limit is set, for example {@code tenant}
+     * @param waitMs the estimated time until this client may continue
+     * @param tokensLeft the amount that may still pass at once; negative while the tenant has used more than the rate
+     *     allows
+     * @param perSecond the rate that the limit allows; 0 if the limit is not a rate, or the server did not send the
+     *     rate
      */
     record Throttle(String limit, String scope, long waitMs, long tokensLeft, long perSecond) {
-        /** @deprecated Name {@code perSecond} too. */
+        /** @deprecated Use the constructor that also takes {@code perSecond}. */
         @Deprecated
         public Throttle(String limit, String scope, long waitMs, long tokensLeft) {
             this(limit, scope, waitMs, tokensLeft, 0);

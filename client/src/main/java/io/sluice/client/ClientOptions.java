@@ -5,19 +5,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client connects; made by {@link #builder()}.
+ * The options with which a client connects. Create them with {@link #builder()}.
  *
- * @param seeds {@code host:port} of some nodes, tried in turn
- * @param name of this client, for the server's logs
+ * @param seeds {@code host:port} of some nodes, which the client tries one after the other
+ * @param tenant the name of the tenant
+ * @param key the API key
+ * @param name the name of this client in the server's logs
  * @param tls whether to use TLS
- * @param trustPem certificates to trust instead of the JVM's, or null
- * @param connectTimeoutMs for one attempt, the handshake included
- * @param heartbeatMs how often both sides show that they live; a peer silent for three times as long is given up
- * @param minBackoffMs wait before the first attempt to reconnect; doubles, with jitter, up to {@code maxBackoffMs}
- * @param maxFrameBytes largest frame taken from the server
- * @param maxBodyBytes largest body after decompression
- * @param certificate that the client shows, or null
- * @param followLeader whether a busy client moves to the seed that leads its queues
+ * @param trustPem a PEM file of certificates to trust instead of the JVM's, or null
+ * @param connectTimeoutMs the timeout of one connection attempt, including the handshake
+ * @param heartbeatMs the interval of heartbeats in both directions; the connection is closed if the peer sends nothing
+ *     for three intervals
+ * @param minBackoffMs the wait before the first attempt to reconnect; it doubles, with jitter, up to
+ *     {@code maxBackoffMs}
+ * @param maxFrameBytes the largest frame that the client accepts from the server
+ * @param maxBodyBytes the largest body that the client accepts, after decompression
+ * @param certificate the client certificate, or null
+ * @param followLeader whether a busy client moves its connection to the seed that leads its queues
  */
 public record ClientOptions(
         List<String> seeds,
@@ -36,10 +40,10 @@ public record ClientOptions(
         @Nullable Certificate certificate,
         boolean followLeader) {
 
-    /** PEM files of a client certificate, which are read when the client is made. */
+    /** The PEM files of a client certificate, which are read when the client is created. */
     public record Certificate(Path chain, Path key) {}
 
-    /** Follows the leader. */
+    /** Creates options with {@code followLeader} set to true. */
     public ClientOptions(
             List<String> seeds,
             String tenant,
@@ -73,7 +77,7 @@ public record ClientOptions(
                 true);
     }
 
-    /** Without a client certificate. */
+    /** Creates options without a client certificate, and with {@code followLeader} set to true. */
     public ClientOptions(
             List<String> seeds,
             String tenant,
@@ -109,13 +113,13 @@ public record ClientOptions(
         return new Builder();
     }
 
-    /** Without the key. */
+    /** Returns a summary that omits the API key. */
     @Override
     public String toString() {
         return "ClientOptions[seeds=" + seeds + ", tenant=" + tenant + ", name=" + name + ", tls=" + tls + "]";
     }
 
-    /** Collects options; each has a default except seeds, tenant and key. */
+    /** Builds {@link ClientOptions}. Each option has a default, except the seeds, the tenant and the API key. */
     public static final class Builder {
         private List<String> seeds = List.of();
         private String tenant = "";
@@ -135,7 +139,7 @@ public record ClientOptions(
 
         private Builder() {}
 
-        /** Sets seeds, tenant and key from a {@link SluiceUrl}. {@code sluices://} switches TLS on. */
+        /** Sets the seeds, the tenant and the API key from a {@link SluiceUrl}. {@code sluices://} enables TLS. */
         public Builder url(@Nullable String text) {
             SluiceUrl url = SluiceUrl.parse(text);
             seeds = url.seeds();
@@ -150,13 +154,13 @@ public record ClientOptions(
             return this;
         }
 
-        /** @param value null, such as a variable that is not set, is refused by {@link #build} */
+        /** Sets the tenant. {@link #build} refuses null, which an unset environment variable yields. */
         public Builder tenant(@Nullable String value) {
             tenant = value == null ? "" : value;
             return this;
         }
 
-        /** @param value null, such as a variable that is not set, is refused by {@link #build} */
+        /** Sets the API key. {@link #build} refuses null, which an unset environment variable yields. */
         public Builder key(@Nullable String value) {
             key = value == null ? "" : value;
             return this;
@@ -167,20 +171,20 @@ public record ClientOptions(
             return this;
         }
 
-        /** TLS, trusting what the JVM trusts. */
+        /** Enables TLS, and trusts the certificates that the JVM trusts. */
         public Builder tls() {
             tls = true;
             return this;
         }
 
-        /** TLS, trusting these certificates only. */
+        /** Enables TLS, and trusts only the certificates in this PEM file. */
         public Builder tls(Path trustedPem) {
             tls = true;
             trustPem = trustedPem;
             return this;
         }
 
-        /** TLS, and a login by this certificate in place of a key. Both are PEM files. */
+        /** Enables TLS, and logs in with this certificate instead of an API key. Both files are PEM files. */
         public Builder certificate(Path chain, Path privateKey) {
             tls = true;
             key = "certificate";
@@ -219,13 +223,20 @@ public record ClientOptions(
             return this;
         }
 
-        /** With false, the client leaves a node only if that fails or sends it away. */
+        /**
+         * Sets whether a busy client moves to the seed that leads its queues. With false, the client leaves a node only
+         * if the node fails or disconnects it.
+         */
         public Builder followLeader(boolean value) {
             followLeader = value;
             return this;
         }
 
-        /** @throws IllegalArgumentException naming the option that is missing or wrong */
+        /**
+         * Validates the options and returns them.
+         *
+         * @throws IllegalArgumentException if an option is missing or invalid; the message names the option
+         */
         public ClientOptions build() {
             require(!seeds.isEmpty(), "seeds: at least one host:port is needed");
             seeds.forEach(NodeAddress::parse);
@@ -256,8 +267,8 @@ public record ClientOptions(
                     followLeader);
         }
 
-        private static void require(boolean holds, String problem) {
-            if (!holds) {
+        private static void require(boolean condition, String problem) {
+            if (!condition) {
                 throw new IllegalArgumentException(problem);
             }
         }

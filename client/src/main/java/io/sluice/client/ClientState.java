@@ -1,10 +1,10 @@
 package io.sluice.client;
 
-/** What a client is doing about its connection. */
+/** The state of a client's connection. */
 public enum ClientState {
     CONNECTED,
-    /** The connection is lost; publishes gather in their windows until another one is open. */
+    /** The connection is lost. Publishers buffer messages in their windows until a new connection is open. */
     RECONNECTING,
-    /** For good: closed by the application, or the server refused the credentials. */
+    /** The application has closed the client, or the server has refused the credentials. This state is final. */
     CLOSED
 }

@@ -1,8 +1,8 @@
 package io.sluice.client;
 
 /**
- * A message is on disk on a majority.
+ * The server's confirm that a message is on disk on a majority of its replicas.
  *
- * @param sequence its number among the producer's messages
+ * @param sequence the sequence number of the message within its producer
  */
 public record Confirmation(long sequence) {}

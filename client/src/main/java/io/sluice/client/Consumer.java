@@ -16,14 +16,14 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consumes one queue until it is closed, over any number of connections.
+ * Consumes one queue until it is closed, and continues after reconnects.
  *
- * <p>After a short loss of the connection it keeps its unacked messages. After a longer one it subscribes again, and
- * these messages are redelivered with a higher delivery count, to any consumer. Safe for any thread.
+ * <p>After a short loss of the connection, the consumer keeps its unacked messages. After a longer loss it subscribes
+ * again, and the server redelivers those messages to any consumer, with a higher delivery count. Safe for any thread.
  */
 public final class Consumer implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 10_000;
-    /** Longer than an election. */
+    /** How long a close waits for transactions in flight. This is longer than an election. */
     private static final long COMMIT_WAIT_MS = 8_000;
 
     private final ClientSession session;
@@ -66,17 +66,17 @@ public final class Consumer implements AutoCloseable {
         return channel;
     }
 
-    /** Whether the server still takes decisions about the message; else it delivers it again. */
+    /** Returns whether this consumer can still settle the run's messages. If not, the server redelivers them. */
     boolean holds(DeliveredRun run) {
         return settlements.isCurrent(run.generation());
     }
 
-    /** As {@link HandlerRunner#dispatch}, in this thread. Runs must come one after the other, in their order. */
+    /** Calls {@link HandlerRunner#dispatch} on this thread. The caller must pass runs one at a time, in order. */
     boolean dispatch(DeliveredRun run) {
         return dispatcher.dispatch(run);
     }
 
-    /** The message leaves the inbox. */
+    /** Records that a message has left the inbox. Only queues with order by key need this record. */
     void opened(Delivery delivery) {
         if (channel.ordersByKey()) {
             open.add(delivery, count -> channel.exceedsPrefetchTwice(count - 1, 0));
@@ -93,20 +93,20 @@ public final class Consumer implements AutoCloseable {
         return settlements;
     }
 
-    /** Runs a task on the handler's thread, behind the messages that have arrived so far. */
+    /** Runs a task on the handler's thread, after the messages that have arrived so far. */
     void afterWaitingRuns(Runnable task) {
         executor.execute(task);
     }
 
-    /** Changes how much the server may send ahead. */
+    /** Changes the prefetch: how many unacked messages, and how many bytes of them, this consumer may have. */
     public void prefetch(int count, int bytes) {
         ConsumerOptions checked = ConsumerOptions.DEFAULT.withPrefetch(count, bytes);
         session.onLoop(() -> channel.prefetch(checked.prefetchCount(), checked.prefetchBytes()));
     }
 
     /**
-     * Most messages that the server let this consumer have unacked when it subscribed: what was asked for, within the
-     * server's own bound.
+     * Returns the maximum number of unacked messages that the server granted when this consumer subscribed. This is the
+     * requested prefetch, reduced to the server's own limit.
      */
     public int grantedCount() {
         return channel.grantedCount();
@@ -117,20 +117,24 @@ public final class Consumer implements AutoCloseable {
         return channel.grantedBytes();
     }
 
-    /** What the queue keeps at most while this consumer does not read; of a topic, for its subscription. */
+    /**
+     * Returns the limits on what the queue retains while this consumer does not read. For a topic, these are the limits
+     * of the consumer's subscription.
+     */
     public QueueBounds bounds() {
         return channel.bounds();
     }
 
-    /** Whether later messages of a key may wait until the earlier ones are settled. */
+    /** Returns whether later messages of a message key may have to wait until the earlier ones are settled. */
     public boolean ordersByKey() {
         return channel.ordersByKey();
     }
 
     /**
-     * Tells the listener whether this consumer of a subscription in the mode {@code single} is active: first the
-     * present value, and then each change. A consumer is not active while it stands by, has no connection, or has
-     * ended. With partitions, it is active if it is so in any. In other modes the listener is never called.
+     * Sets a listener for whether this consumer is the active one of a subscription in the mode {@code single}. The
+     * listener receives the present value first, and then each change. A consumer is not active while it stands by, has
+     * no connection, or has ended. With partitions, it is active if it is active in any partition. In other modes the
+     * listener is never called.
      *
      * <p>The listener replaces an earlier one. It runs on the handler's thread, between two messages.
      */
@@ -140,21 +144,22 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Done when this consumer ended: normally after {@link #close}, else with a {@link SluiceException}, for example
-     * when its queue was deleted.
+     * Returns a future that completes when this consumer has ended. It completes normally after {@link #close}.
+     * Otherwise it fails with a {@link SluiceException}, for example when the queue was deleted.
      */
     public CompletableFuture<Void> ended() {
         return ended.copy();
     }
 
-    /** The task is through when {@link #close} returns. */
+    /** Runs a task when this consumer ends. The task has finished when {@link #close} returns. */
     void whenEnded(Runnable task) {
         ended = channel.ended().whenComplete((done, failure) -> task.run());
     }
 
     /**
-     * Takes no further message, and returns those that no handler has begun with. The application may still settle the
-     * others until {@link #close}: so first stop, then let your own threads finish, then close.
+     * Stops deliveries, and releases the messages that no handler has started. The application may still settle the
+     * other messages until {@link #close}. So first stop the consumer, then let your own threads finish, and then close
+     * it.
      */
     public void stop() {
         HandlerRunner.Begun begun = dispatcher.stop();
@@ -162,11 +167,15 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Stops, lets the handler finish the message that it has, sends the acks that gathered and unsubscribes. What is
-     * not acked by then goes back to the queue, without a failure. Waits 10 s for the handler, and up to 100 s while
-     * the server holds a publish of this client back. If the connection is lost and does not come back in time,
-     * the acks are lost: the client's listener is told, and {@link #ended} fails. Called by the
-     * handler itself or on the event loop it does not wait: it then takes effect when the handler returns.
+     * Stops deliveries, lets the handler finish its current message, sends the buffered acks and unsubscribes. Messages
+     * that are still unacked return to the queue, which does not count as a failure.
+     *
+     * <p>Waits up to 10 s for the handler, or up to 100 s while the server delays a publish of this client. If the
+     * connection is lost and is not restored in time, the acks are lost. The client's listener then receives an error,
+     * and {@link #ended} fails.
+     *
+     * <p>When it is called by the handler or on the event loop, this method does not wait. It then takes effect when
+     * the handler returns.
      */
     @Override
     public void close() {
@@ -185,7 +194,8 @@ public final class Consumer implements AutoCloseable {
     /**
      * As {@link #close}, and deletes the durable subscription with its messages. The handler must not call this.
      *
-     * @throws SluiceException if the subscription stays, because it is declared or others use it, or if no answer came
+     * @throws SluiceException if the subscription was not deleted because it is declared or has other consumers, or if
+     *     the server did not respond
      */
     public void closeAndDelete() {
         if (executor.isCurrent() || session.isLoop()) {
@@ -199,7 +209,7 @@ public final class Consumer implements AutoCloseable {
         channel.checkDeleted();
     }
 
-    /** As {@link #close}, but waits for nothing; done when the handler has finished. */
+    /** Starts {@link #close} without waiting. The future completes when the handler has finished. */
     CompletableFuture<Void> beginClose() {
         stop();
         CompletableFuture<Void> handled = new CompletableFuture<>();
@@ -211,7 +221,7 @@ public final class Consumer implements AutoCloseable {
         return handled;
     }
 
-    /** UNSUBSCRIBE would overtake transactions that are under way, and make them fail. */
+    /** Unsubscribes after the transactions in flight, because UNSUBSCRIBE would overtake them and make them fail. */
     private CompletableFuture<Void> closeAfterCommits() {
         return session.patience()
                 .limit(CompletableFuture.allOf(commits.values().toArray(new CompletableFuture<?>[0])), COMMIT_WAIT_MS)
@@ -227,12 +237,18 @@ public final class Consumer implements AutoCloseable {
         return queue;
     }
 
-    /** An automatic ack would overtake the transaction, and the message would be gone without its results. */
+    /**
+     * Returns whether a transaction of that session may ack this consumer's messages. With auto-ack it may not: the ack
+     * would overtake the transaction, and the message could be removed although its results are not stored.
+     */
     boolean mayTransactOn(ClientSession other) {
         return other == session && !autoAck;
     }
 
-    /** A transaction acks these messages. After a conflict this consumer may still have some of them. */
+    /**
+     * Tracks a transaction that acks the batch. After a conflict, releases those messages of the batch that this
+     * consumer still has.
+     */
     void committing(DeliveryBatch batch, CompletableFuture<?> outcome) {
         Object token = new Object();
         commits.put(token, outcome);
@@ -258,7 +274,7 @@ public final class Consumer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // The listener was told of any other reason why the consumer ended.
+            // Any other reason why the consumer ended has been reported to the listener.
             if (e.getCause() instanceof TimeoutException late) {
                 session.callbacks().error(new IllegalStateException(this + " did not end in time", late));
             }
@@ -290,12 +306,15 @@ public final class Consumer implements AutoCloseable {
         return receipt;
     }
 
-    /** Without effect where the application has decided about the message before. */
+    /** Nacks, releases or discards a message. Has no effect if the application has settled the message already. */
     void giveBack(Delivery delivery, Outcome outcome, long delayMs) {
         giveBack(delivery, outcome, delayMs, outcome != Outcome.DISCARD && delivery.isHeld());
     }
 
-    /** @param withFollowers whether the later messages of its key return too, if the queue has order by key */
+    /**
+     * @param withFollowers whether the later messages of the same message key are requeued too, if the queue has order
+     *     by key
+     */
     private void giveBack(Delivery delivery, Outcome outcome, long delayMs, boolean withFollowers) {
         long generation = delivery.generation();
         open.settled(generation, delivery.tag(), delivery.tag());
@@ -305,7 +324,10 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Releases messages of one key in one frame. In between, the server would deliver the first ones again. */
+    /**
+     * Releases messages of one message key in one frame. With several frames, the server would redeliver the first
+     * messages before the others are released.
+     */
     void releaseTogether(List<Delivery> deliveries) {
         int last = deliveries.size() - 1;
         synchronized (settlements) {
@@ -316,7 +338,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Those of the messages that the application has not decided about. */
+    /** Nacks or releases those messages of the batch that the application has not settled. */
     void giveBackUndecided(DeliveryBatch batch, Outcome outcome, long delayMs) {
         DeliveredRun run = batch.run();
         long lastTag = run.lastTag();
@@ -335,7 +357,7 @@ public final class Consumer implements AutoCloseable {
         return returnedKeys;
     }
 
-    /** Gives back what no handler may see, such as damaged messages. */
+    /** Nacks or releases messages that must not reach a handler, such as damaged messages. */
     void nack(long generation, long firstTag, long lastTag, Outcome outcome, long delayMs) {
         open.settled(generation, firstTag, lastTag);
         if (settlements.nack(generation, firstTag, lastTag, outcome, delayMs)) {
@@ -356,7 +378,7 @@ public final class Consumer implements AutoCloseable {
         return "consumer of " + queue;
     }
 
-    /** Passes the subscription's events on, and responds to ack timeouts. */
+    /** Passes the subscription's events to the inbox, and handles ack timeouts. */
     private final class Events implements ConsumerChannel.Listener {
         private final Inbox inbox;
 
@@ -374,7 +396,7 @@ public final class Consumer implements AutoCloseable {
             inbox.attached();
         }
 
-        /** Only a message that the application has started fails. */
+        /** Handles an ack timeout. It counts as a failure only for a message that the application has started. */
         @Override
         public void overdue(long generation, long tag) {
             inbox.pauseIfBusy();

@@ -5,13 +5,15 @@ import io.sluice.protocol.SubscriptionMode;
 import io.sluice.protocol.SubscriptionSpec;
 
 /**
- * How a consumer works; start from {@link #DEFAULT}.
+ * The options of a {@link Consumer}. Start from {@link #DEFAULT}. Each {@code with} method returns a copy.
  *
- * @param prefetchCount most messages unacked at once; 0: from 100 up to 10,000, as fast handlers need them
- * @param prefetchBytes most bytes of them, 0 for no bound
- * @param autoAck whether a message is acked when its handler returned
- * @param callbacksOnEventLoop whether the handler runs on the event loop: cheaper, but it must not block
- * @param subscription of a topic
+ * @param prefetchCount the maximum number of unacked messages; with 0, the client adapts it between 100 and 10,000 to
+ *     the speed of the handler
+ * @param prefetchBytes the maximum size of the unacked messages, or 0 for no limit
+ * @param autoAck whether a message is acked when its handler returns
+ * @param callbacksOnEventLoop whether the handler runs on the event loop; this is cheaper, but the handler must not
+ *     block
+ * @param subscription the subscription to consume, for a topic, stream or state queue
  */
 public record ConsumerOptions(
         int prefetchCount,
@@ -19,7 +21,12 @@ public record ConsumerOptions(
         boolean autoAck,
         boolean callbacksOnEventLoop,
         SubscriptionSpec subscription) {
-    public static final ConsumerOptions DEFAULT = new ConsumerOptions(0, 4 << 20, false, false, SubscriptionSpec.NONE);
+    public static final ConsumerOptions DEFAULT = new ConsumerOptions(
+            /* prefetchCount= */ 0,
+            /* prefetchBytes= */ 4 << 20,
+            /* autoAck= */ false,
+            /* callbacksOnEventLoop= */ false,
+            SubscriptionSpec.NONE);
 
     public ConsumerOptions {
         if (prefetchCount < 0 || prefetchBytes < 0) {
@@ -47,62 +54,69 @@ public record ConsumerOptions(
     }
 
     /**
-     * Shares a subscription of a topic with all consumers that name it. Without a name the consumer has one of its own,
-     * which ends with it.
+     * Names the subscription, which all consumers that use this name then share. Without a name, the consumer has its
+     * own subscription, which is deleted when the consumer ends.
      */
     public ConsumerOptions withSubscription(String name) {
         return with(subscription.withName(name));
     }
 
     /**
-     * Gets only messages of a topic whose key matches, for example {@code orders.*.created} or {@code orders.#}.
+     * Receives only those messages of a topic whose message key matches the filter, for example
+     * {@code orders.*.created} or {@code orders.#}.
      */
     public ConsumerOptions withFilter(String filter) {
         return with(subscription.withFilter(filter));
     }
 
     /**
-     * Keeps messages for the named subscription also while it has no consumer, within the
-     * {@linkplain Consumer#bounds() bounds} of the queue.
+     * Sets whether the named subscription retains messages while it has no consumer, within the
+     * {@linkplain Consumer#bounds() limits} of the queue.
      */
     public ConsumerOptions withDurable(boolean value) {
         return with(subscription.withDurable(value));
     }
 
-    /** Gets only messages that match a selector, for example {@code region = 'eu' AND total > 100}. */
+    /** Receives only messages that match a selector, for example {@code region = 'eu' AND total > 100}. */
     public ConsumerOptions withWhere(String selector) {
         return with(subscription.withWhere(selector));
     }
 
-    /** Where the subscription begins if it is new. */
+    /** Sets the position at which a new subscription starts. An existing subscription keeps its position. */
     public ConsumerOptions withStart(StartPosition start) {
         return with(subscription.withStart(start));
     }
 
-    /** Moves a subscription of a stream there, once, also if it exists. That holds for all its consumers. */
+    /**
+     * Moves the subscription of a stream to a position, once, even if the subscription exists. This affects all its
+     * consumers.
+     */
     public ConsumerOptions withSeek(StartPosition to) {
         return with(subscription.withStart(to).withSeek(true));
     }
 
-    /** Has the server delete the durable subscription, with its messages, once nobody has used it for so long. */
+    /** Makes the server delete the durable subscription, with its messages, after it has been unused for this time. */
     public ConsumerOptions withExpireAfterMs(long value) {
         return with(subscription.withExpireAfterMs(value));
     }
 
-    /** Subscribes only if the subscription has no other consumer, and keeps others out until this one ends. */
+    /**
+     * Subscribes only if the subscription has no other consumer. The server then refuses other consumers until this one
+     * ends.
+     */
     public ConsumerOptions withExclusive(boolean value) {
         return with(subscription.withExclusive(value));
     }
 
     /**
-     * How the subscription divides its messages among its consumers. A subscription with another mode changes to this
-     * one if it is not in use. Otherwise the consumer is refused. See also {@link Consumer#whenActiveChanges}.
+     * Sets how the subscription divides its messages among its consumers. A subscription with another mode changes to
+     * this mode if it is not in use. Otherwise the consumer is refused. See also {@link Consumer#whenActiveChanges}.
      */
     public ConsumerOptions withMode(SubscriptionMode mode) {
         return with(subscription.withMode(mode));
     }
 
-    /** Sets all that concerns the subscription at once. */
+    /** Replaces all options of the subscription at once. */
     public ConsumerOptions with(SubscriptionSpec other) {
         return new ConsumerOptions(prefetchCount, prefetchBytes, autoAck, callbacksOnEventLoop, other);
     }

@@ -2,7 +2,7 @@ package io.sluice.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The body of a delivered message is not what its publisher sent, or larger than this client allows. */
+/** Thrown if the body of a delivered message differs from what was published, or exceeds this client's limit. */
 public final class DamagedBodyException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,16 +4,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A scheduled or prepared message that waits outside its queue.
+ * A scheduled or prepared message that has not entered its queue yet.
  *
  * @param queue {@code group/queue}
- * @param owner of a prepared message; otherwise empty
- * @param body decompressed
- * @param key an empty string if it has none
- * @param storedMs when it was scheduled or prepared, by the server's clock
- * @param dueMs when it enters its queue if it is scheduled; when its owner is asked if it is prepared
- * @param checkCount how often its owner was asked before
- * @param parked whether it is prepared, and no owner is asked any more. It can still be committed or rolled back
+ * @param owner the owner of a prepared message; empty for a scheduled message
+ * @param body the decompressed body
+ * @param key the message key, or an empty string
+ * @param storedMs when the message was scheduled or prepared, by the server's clock
+ * @param dueMs when a scheduled message enters its queue, or when the owner's checker is asked about a prepared message
+ * @param checkCount how often a checker has been asked about the message
+ * @param parked whether this is a prepared message about which checkers are no longer asked. It can still be committed
+ *     or rolled back
  */
 public record DeferredMessage(
         String queue,
@@ -28,9 +29,10 @@ public record DeferredMessage(
         boolean parked) {
 
     /**
-     * A part of a list. It may have fewer messages than were requested, or none, and still not be the last.
+     * One page of a list of deferred messages. A page may have fewer messages than were requested, or none, and still
+     * not be the last.
      *
-     * @param next requests the next page; empty after the last page
+     * @param next the value with which to request the next page; empty after the last page
      */
     public record Page(List<DeferredMessage> messages, String next) {}
 }

@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in the hands of this consumer until it is acked or given back. Safe for any thread; keeps the frame it came
- * in from being collected.
+ * A message that was delivered to a {@link Consumer}. It stays unacked until the application acks, nacks or releases
+ * it. This object refers to the frame in which the message arrived, and so prevents the garbage collection of that
+ * frame. Safe for any thread.
  *
  * <p>{@link #ack} and {@link #nack} never block. They have no effect if the consumer had to subscribe again after a
  * long loss of the connection: the message is then redelivered.
@@ -36,9 +37,10 @@ public final class Delivery {
     }
 
     /**
-     * A copy of the body, decompressed.
+     * Returns a copy of the body, decompressed.
      *
-     * @throws DamagedBodyException where it can't be decompressed, or not within {@link ClientOptions#maxBodyBytes}
+     * @throws DamagedBodyException if the body cannot be decompressed, or its decompressed size exceeds
+     *     {@link ClientOptions#maxBodyBytes}
      */
     public byte[] body() {
         byte[] body = MessageReader.body(messages(), position);
@@ -48,17 +50,17 @@ public final class Delivery {
                 : body;
     }
 
-    /** A read-only view of the body as it was sent, without a copy; only of use where publishers don't compress. */
+    /** Returns a read-only view of the body as it was sent, without copying it. A compressed body stays compressed. */
     public ByteBuffer bodyView() {
         return messages().asReadOnlyBuffer().slice(MessageFormat.bodyPosition(messages(), position), bodyBytes());
     }
 
-    /** Length of the body as sent. */
+    /** Returns the length of the body as it was sent. */
     public int bodyBytes() {
         return MessageReader.bodyBytes(messages(), position);
     }
 
-    /** Length of the whole message as sent: body, key and headers. */
+    /** Returns the length of the whole message as it was sent, including the message key and the headers. */
     public int sizeBytes() {
         return MessageFormat.sizeBytes(messages(), position);
     }
@@ -67,7 +69,7 @@ public final class Delivery {
         return (MessageFormat.flags(messages(), position) & MessageFormat.COMPRESSED_LZ4) != 0;
     }
 
-    /** The key, or an empty string. */
+    /** Returns the message key, or an empty string. */
     public String key() {
         return MessageFormat.key(messages(), position);
     }
@@ -76,29 +78,29 @@ public final class Delivery {
         return MessageReader.headers(messages(), position);
     }
 
-    /** Life in the queue that its publisher gave it, 0 for the queue's default. */
+    /** Returns the time to live that the publisher set, or 0 if the queue's default applies. */
     public long ttlMs() {
         return MessageFormat.ttlMs(messages(), position);
     }
 
-    /** 0–9, 4 where its publisher gave none. */
+    /** Returns the priority, from 0 to 9. It is 4 if the publisher set none. */
     public int priority() {
         return MessageFormat.priority(messages(), position);
     }
 
-    /** When the message was published, by the server's clock. */
+    /** Returns when the message was published, by the server's clock. */
     public long timestampMs() {
         return run.timestampMs();
     }
 
-    /** 1 for the first delivery. */
+    /** Returns how often the message has been delivered, which is 1 for the first delivery. */
     public int deliveryCount() {
         return run.deliveryCount();
     }
 
     /**
-     * A copy to publish elsewhere. It has the body as it was sent, and what other protocols keep with a message, such
-     * as the timestamp of a Kafka record. It lacks the history of a dead letter.
+     * Returns a copy that can be published elsewhere. The copy has the body as it was sent, and the metadata of other
+     * protocols, such as the timestamp of a Kafka record. It does not have the history of a dead letter.
      */
     public Message toMessage() {
         int flags = MessageFormat.flags(messages(), position);
@@ -115,29 +117,29 @@ public final class Delivery {
                 MessageReader.origin(messages(), position));
     }
 
-    /** From where the message came to this queue, and why, if this is a dead-letter queue; else null. */
+    /** Returns the queue that this dead letter came from and the reason, or null if this is not a dead letter. */
     public @Nullable DeadLetter deadLetter() {
         return run.deadLetter();
     }
 
-    /** Its place in a stream, from 1 on; 0 in a queue of another form. */
+    /** Returns the offset of the message in its stream, starting at 1. Returns 0 for other queue types. */
     public long offset() {
         return run.firstOffset() == 0 ? 0 : run.firstOffset() + tag - run.firstTag();
     }
 
-    /** The partition of its queue, from 0 on. Each partition has its own offsets. */
+    /** Returns the message's partition, starting at 0. Each partition has its own offsets. */
     public int partition() {
         return run.partition();
     }
 
-    /** Number of this delivery to its consumer. */
+    /** Returns the number of this delivery within its consumer. */
     public long tag() {
         return tag;
     }
 
     /**
-     * Answers a request, at most once and without blocking. This does not ack the request. If the server refuses the
-     * reply, the client's listener is told.
+     * Sends a reply to this request, without blocking. The reply is delivered at most once. This does not ack the
+     * request. If the server refuses the reply, the client's listener receives the error.
      *
      * @throws IllegalArgumentException if this message has no header {@code reply-to}
      */
@@ -149,33 +151,33 @@ public final class Delivery {
         return consumer.replies();
     }
 
-    /** The message is done. */
+    /** Acks the message, which marks it as processed. */
     public void ack() {
         decided = true;
         consumer.ack(run.generation(), tag, tag);
     }
 
     /**
-     * As {@link #ack}; done when the server has applied it, after which the message is never delivered again. In a
-     * queue with order by key, one exception: where an earlier message of its key was given back, this one went back
-     * too, and comes again.
+     * Acks the message, and returns a future that completes when the server has applied the ack. The message is then
+     * never delivered again. There is one exception, in a queue with order by key: if an earlier message with the same
+     * message key was requeued, this message was requeued with it, and is redelivered.
      *
-     * <p>Fails with {@code NOT_FOUND} if the consumer has lost the message already, and with {@code UNAVAILABLE} if the
-     * consumer ended or lost its place before the server answered: then the message may be delivered again. Dependents
-     * run on the client's event loop and must not block.
+     * <p>The future fails with {@code NOT_FOUND} if the consumer has lost the message already. It fails with
+     * {@code UNAVAILABLE} if the consumer ended or had to subscribe again before the server responded. The message may
+     * then be redelivered. Dependent stages run on the client's event loop and must not block.
      */
     public CompletableFuture<Void> ackConfirmed() {
         decided = true;
         return consumer.ackConfirmed(run.generation(), tag);
     }
 
-    /** The message failed: to be delivered again after the queue's own back-off. */
+    /** Reports that the message has failed. It is redelivered after the queue's back-off. */
     public void nack() {
         giveBack(Outcome.REQUEUE, Nack.QUEUE_BACKOFF);
     }
 
     /**
-     * The message was not processed: back to its place in the queue at once. This counts as a delivery, but not as a
+     * Returns the message unprocessed to its position in the queue, at once. This counts as a delivery, but not as a
      * failure.
      */
     public void release() {
@@ -183,11 +185,11 @@ public final class Delivery {
     }
 
     /**
-     * The message failed.
+     * Reports that the message has failed.
      *
-     * @param requeue whether it is delivered again; else it is dead-lettered, or dropped where the queue has no
+     * @param requeue whether the message is redelivered; if not, it is dead-lettered, or dropped if the queue has no
      *     dead-letter queue
-     * @param delayMs before it is delivered again, 0 for at once
+     * @param delayMs the delay before the redelivery, or 0 for none
      */
     public void nack(boolean requeue, long delayMs) {
         giveBack(requeue ? Outcome.REQUEUE : Outcome.DISCARD, Math.max(0, delayMs));
@@ -198,41 +200,41 @@ public final class Delivery {
         consumer.giveBack(this, outcome, delayMs);
     }
 
-    /** The handler threw: unless it had decided about the message. */
+    /** Nacks the message after its handler threw, unless the handler had settled it. */
     void failUndecided() {
         if (!decided) {
             nack();
         }
     }
 
-    /** Whether the server still takes a decision about it. */
+    /** Returns whether the message is still checked out to this consumer, so that a settlement has an effect. */
     boolean isHeld() {
         return consumer.holds(run) && !withdrawn;
     }
 
-    /** It has left the inbox, but waits for the work on an earlier message of its key. */
+    /** Marks that the message has left the inbox, but waits for the work on an earlier message of its message key. */
     synchronized void waitForKey() {
         waitsForKey = true;
     }
 
-    /** Ends that wait. Returns whether the work may start. */
+    /** Ends the wait of {@link #waitForKey}. Returns whether the work on the message may start. */
     synchronized boolean start() {
         waitsForKey = false;
         return isHeld();
     }
 
-    /** An ack timeout returns it to its queue. Returns whether the application has started it. */
+    /** Marks the message as requeued after an ack timeout. Returns whether the application has started it. */
     synchronized boolean withdraw() {
         withdrawn = true;
         return !waitsForKey;
     }
 
-    /** Done when the server has applied the decisions so far. */
+    /** Returns a future that completes when the server has applied the consumer's settlements so far. */
     CompletableFuture<Void> applied() {
         return consumer.applied(run.generation());
     }
 
-    /** Of the subscription that the tag belongs to. */
+    /** Returns the generation of the subscription to which the tag belongs. */
     long generation() {
         return run.generation();
     }
@@ -242,7 +244,7 @@ public final class Delivery {
         return run.settledFrames();
     }
 
-    /** This message alone. */
+    /** Returns a batch that contains only this message. */
     DeliveryBatch asBatch() {
         ByteBuffer message = messages().slice(position, MessageFormat.sizeBytes(messages(), position));
         return new DeliveryBatch(

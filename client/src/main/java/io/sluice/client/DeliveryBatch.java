@@ -6,7 +6,7 @@ import io.sluice.protocol.frame.TagSettlement;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
-/** Messages that arrived together, with one way to ack them all. Safe for any thread. */
+/** Messages that arrived together, and that can be acked with one call. Safe for any thread. */
 public final class DeliveryBatch implements Iterable<Delivery> {
     private final Consumer consumer;
     private final DeliveredRun run;
@@ -20,7 +20,7 @@ public final class DeliveryBatch implements Iterable<Delivery> {
         return consumer;
     }
 
-    /** On the event loop. */
+    /** Returns the ack of the whole batch, for a transaction. Must be called on the event loop. */
     TagSettlement asAck() {
         return TagSettlement.ack(
                 consumer.channel().handleOf(run.generation()), run.firstTag(), run.firstTag() + run.count() - 1);
@@ -30,22 +30,22 @@ public final class DeliveryBatch implements Iterable<Delivery> {
         return run;
     }
 
-    /** The partition of all its messages, from 0 on. */
+    /** Returns the partition of all messages of the batch, starting at 0. */
     public int partition() {
         return run.partition();
     }
 
-    /** Messages in it, at least 1. */
+    /** Returns the number of messages, which is at least 1. */
     public int count() {
         return run.count();
     }
 
-    /** All of them are done. */
+    /** Acks all messages of the batch. */
     public void ackAll() {
         consumer.ack(run.generation(), run.firstTag(), run.firstTag() + run.count() - 1);
     }
 
-    /** The handler threw: those that it had not decided about go back, without a failure. */
+    /** Releases the messages that the application has not settled. This does not count as a failure. */
     void releaseUndecided() {
         consumer.giveBackUndecided(this, Outcome.RELEASE, 0);
     }

@@ -1,14 +1,15 @@
 package io.sluice.client;
 
-/** Takes messages one at a time, in order, on one thread at a time. */
+/** Handles messages one by one. Calls are made in order, on one thread at a time. */
 @FunctionalInterface
 public interface DeliveryHandler {
     /**
-     * May block, and may ack or give back at any later time on any thread.
+     * Handles one message. This method may block. The application may settle the message at any later time, on any
+     * thread.
      *
-     * <p>A message whose handler throws has failed: unless the handler had acked it or given it back, it is delivered
-     * again after the queue's back-off, and counts towards the queue's {@code maxDeliveries}. What was thrown is
-     * reported to {@link ClientListener#onError}.
+     * <p>If this method throws before the message is settled, the message has failed. It is redelivered after the
+     * queue's back-off, and the failure counts towards the queue's {@code maxDeliveries}. The exception is reported to
+     * {@link ClientListener#onError}.
      */
     void onDelivery(Delivery delivery) throws Exception;
 }

@@ -4,12 +4,15 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import org.jspecify.annotations.Nullable;
 
-/** Connects an address of the event bus with a queue, in one direction, until it is closed. Safe for any thread. */
+/**
+ * Forwards messages from an event bus address to a queue, or from a queue to an address, until it is closed. Safe for
+ * any thread.
+ */
 public final class DurableAddress {
-    /** The header of the event bus that has the key of a message. */
+    /** The event bus header that contains the message key. */
     public static final String KEY = "sluice-key";
 
-    /** The header of the event bus that says how often a message was delivered, from 1 on. */
+    /** The event bus header that contains the delivery count of a message, starting at 1. */
     public static final String DELIVERY_COUNT = "sluice-delivery-count";
 
     private final CallerContext owner;
@@ -22,17 +25,18 @@ public final class DurableAddress {
     }
 
     /**
-     * Told of failures that no sender hears of: a message without a reply address was not stored, a handler failed a
-     * message or did not reply, or the queue is gone. Runs on the context that opened the address. Without this
-     * handler, the context's exception handler is told. This handler also hears, with {@code ALREADY_EXISTS}, that the
-     * address waits for an exclusive consumer to end.
+     * Sets the handler for failures that no sender receives: a message without a reply address was not stored, the
+     * address's handler failed a message or did not reply, or the queue was deleted. The handler runs on the context
+     * that opened the address. Without it, these failures go to the context's exception handler.
+     *
+     * <p>This handler also receives {@code ALREADY_EXISTS} when the address waits for an exclusive consumer to end.
      */
     public DurableAddress exceptionHandler(@Nullable Handler<Throwable> handler) {
         exceptionHandler = handler;
         return this;
     }
 
-    /** Takes no further message, and finishes those under way as a publisher or consumer does. */
+    /** Stops accepting messages, and finishes those in flight, as closing a publisher or consumer does. */
     public Future<Void> close() {
         return CallerContext.of(owner.context().owner()).call(closer.close());
     }
@@ -41,7 +45,7 @@ public final class DurableAddress {
         return closer;
     }
 
-    /** For what is no failure of the application: only its own handler is told. */
+    /** Passes a notice that is not a failure to the address's exception handler, but never to the context's. */
     void inform(Throwable notice) {
         if (exceptionHandler != null) {
             report(notice);

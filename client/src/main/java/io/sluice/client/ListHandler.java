@@ -2,9 +2,14 @@ package io.sluice.client;
 
 import java.util.List;
 
-/** Takes several messages at once, for work that is cheaper in bulk; in order, on one thread at a time. */
+/**
+ * Handles several messages at once, for work that is cheaper in bulk. Calls are made in order, on one thread at a time.
+ */
 @FunctionalInterface
 public interface ListHandler {
-    /** Settling and failures are as in {@link BatchHandler#onDeliveries}. The list is never empty. */
+    /**
+     * Handles a list of messages, which is never empty. Settlements and exceptions work as in
+     * {@link BatchHandler#onDeliveries}.
+     */
     void onDeliveries(List<Delivery> deliveries) throws Exception;
 }

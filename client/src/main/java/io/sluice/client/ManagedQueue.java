@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Peeks at, redrives, discards, purges and pauses the messages of one queue, over a node's HTTP port.
  *
- * <p>A peek needs the permission {@code consume}, a change {@code manage}. Each call blocks. It throws a {@link
- * SluiceException} if the server refuses or does not answer, and an {@link IllegalArgumentException} for a value that
- * is not valid. Changes are not retried: after {@code UNAVAILABLE} one may have been made. Safe for any thread.
+ * <p>A peek needs the permission {@code consume}, and a change needs {@code manage}. Each call blocks. It throws a
+ * {@link SluiceException} if the server refuses or does not respond, and an {@link IllegalArgumentException} for an
+ * invalid value. Changes are not retried: after {@code UNAVAILABLE}, the change may or may not have been made. Safe for
+ * any thread.
  */
 public final class ManagedQueue {
     private final AdminRequests requests;
@@ -32,18 +33,30 @@ public final class ManagedQueue {
         LANES
     }
 
-    /** @param next where the following page begins; 0 after the last one */
+    /**
+     * One page of peeked messages.
+     *
+     * @param next the position after which the next page begins; 0 after the last page
+     */
     public record Page(List<PeekedMessage> messages, long next) {}
 
-    /** @param wanted messages that were to go @param stopped whether somebody stopped it before all had gone */
+    /**
+     * The progress of a redrive.
+     *
+     * @param moved the number of messages that have been moved
+     * @param wanted the number of messages that the redrive was to move
+     * @param stopped whether the redrive was stopped before it had moved all of them
+     */
     public record RedriveProgress(long moved, long wanted, boolean running, boolean stopped) {}
 
     /**
-     * Sends nothing yet.
+     * Creates the object without contacting the server.
      *
-     * @param http has the certificates to trust and the proxy; {@code HttpClient.newHttpClient()} has the JVM's
+     * @param http the HTTP client, which determines the trusted certificates and the proxy;
+     *     {@code HttpClient.newHttpClient()} uses those of the JVM
      * @param server {@code http://host:port} or {@code https://host:port} of any node
-     * @param queue as {@code group/queue}
+     * @param key the API key
+     * @param queue {@code group/queue}
      */
     public ManagedQueue(HttpClient http, URI server, String tenant, String key, String queue) {
         String[] parts = queue.split("/", -1);
@@ -61,11 +74,11 @@ public final class ManagedQueue {
     }
 
     /**
-     * Returns the oldest messages and leaves them as they are. A tenant has one peek at a time, within its delivery
-     * rates; others are {@code THROTTLED}.
+     * Returns the oldest messages without changing them. A tenant may run one peek at a time, within its delivery
+     * rates. Other peeks fail with {@code THROTTLED}.
      *
-     * @param after 0, or {@link Page#next} of the page before
-     * @param count 1 to 100
+     * @param after 0, or {@link Page#next} of the previous page
+     * @param count the maximum number of messages, from 1 to 100
      */
     public Page peek(State state, long after, int count) {
         String query = "?state=" + state.name().toLowerCase(Locale.ROOT) + "&after=" + after + "&limit=" + count;
@@ -78,12 +91,12 @@ public final class ManagedQueue {
                 Objects.requireNonNullElse(page.getLong("next"), 0L));
     }
 
-    /** Starts a redrive, which goes on in the server. Returns how many messages are to go. */
+    /** Starts a redrive, which continues in the server. Returns the number of messages that it will move. */
     public long redrive(RedriveOptions options) {
         return begin(new JsonObject(), options);
     }
 
-    /** The same for the messages that match a selector. Returns how many go at most. */
+    /** Starts a redrive of the messages that match a selector. Returns the maximum number that it will move. */
     public long redriveWhere(String selector, RedriveOptions options) {
         return begin(new JsonObject().put("where", selector), options);
     }
@@ -97,9 +110,9 @@ public final class ManagedQueue {
     }
 
     /**
-     * Redrives chosen messages at once. Returns how many went.
+     * Redrives the messages at these positions at once. Returns the number of messages that were moved.
      *
-     * @param to name of a queue of the same group; empty for the one that each message came from
+     * @param to the name of a queue of the same group; empty for the queue that each message came from
      */
     public long redrive(List<Long> positions, String to) {
         return positions.isEmpty() ? 0 : send(chosen(positions), to);
@@ -114,11 +127,11 @@ public final class ManagedQueue {
         return new JsonObject().put("positions", new JsonArray(positions));
     }
 
-    /** Of the redrive that runs or ran last; null where there was none. */
+    /** Returns the progress of the current or latest redrive, or null if there has been none. */
     public @Nullable RedriveProgress redriveProgress() {
         JsonObject queue = requests.send("GET", path, null);
         if (queue.getValue("depth") == null) {
-            throw new SluiceException(ErrorCode.UNAVAILABLE, "the queue's figures are not available now: try again");
+            throw new SluiceException(ErrorCode.UNAVAILABLE, "the queue's statistics are not available now: try again");
         }
         JsonObject last = queue.getJsonObject("redrive");
         return last == null
@@ -134,7 +147,7 @@ public final class ManagedQueue {
         requests.send("DELETE", path + "/redrive", null);
     }
 
-    /** Drops chosen messages that no consumer has. Returns how many. */
+    /** Drops the messages at these positions, unless a consumer has them. Returns the number of dropped messages. */
     public long discard(List<Long> positions) {
         return positions.isEmpty()
                 ? 0
@@ -146,17 +159,17 @@ public final class ManagedQueue {
         requests.send("POST", path + "/purge", null);
     }
 
-    /** The same for one subscription of a topic. */
+    /** As {@link #purge()}, for one subscription of a topic. */
     public void purge(String subscription) {
         requests.send("POST", pathOf(subscription) + "/purge", null);
     }
 
-    /** A paused queue takes messages and delivers none. */
+    /** Pauses or resumes the queue. A paused queue accepts messages, but delivers none. */
     public void setPaused(boolean paused) {
         requests.send("PATCH", path, new JsonObject().put("paused", paused));
     }
 
-    /** The same for one subscription of a topic. */
+    /** Pauses or resumes one subscription of a topic. */
     public void setPaused(String subscription, boolean paused) {
         requests.send("PATCH", pathOf(subscription), new JsonObject().put("paused", paused));
     }

@@ -21,12 +21,12 @@ public final class PeekedMessage {
         this.json = json;
     }
 
-    /** Names it for a redrive or a discard; -1 for a message that is delayed or unacked. */
+    /** Returns the position that identifies the message in a redrive or discard, or -1 if it is delayed or unacked. */
     public long position() {
         return json.getLong("position", -1L);
     }
 
-    /** When it was published, by the server's clock. */
+    /** Returns when the message was published, by the server's clock. */
     public Instant published() {
         return Instant.parse(json.getString("published"));
     }
@@ -39,7 +39,7 @@ public final class PeekedMessage {
         return json.getInteger("failures");
     }
 
-    /** Empty where it has none. */
+    /** Returns the message key, or an empty string. */
     public String key() {
         return json.getString("key", "");
     }
@@ -51,15 +51,16 @@ public final class PeekedMessage {
         return headers;
     }
 
-    /** Whether the server sent only the first 64 kB of the body. */
+    /** Returns whether the server sent only the first 64 kB of the body. */
     public boolean isCut() {
         return json.getBoolean("cut", false);
     }
 
     /**
-     * The whole body, as it was published.
+     * Returns the whole body, as it was published.
      *
-     * @throws IllegalStateException where it {@link #isCut}: a part must not be taken for the message
+     * @throws IllegalStateException if the body {@linkplain #isCut is truncated}, so that a part is not mistaken for
+     *     the whole
      */
     public byte[] body() {
         if (isCut()) {
@@ -71,7 +72,7 @@ public final class PeekedMessage {
                 : bodyStart();
     }
 
-    /** Up to 64 kB of the body as it is stored: compressed, if its publisher compressed it. */
+    /** Returns up to 64 kB of the body as it is stored. If the publisher compressed the body, it stays compressed. */
     public byte[] bodyStart() {
         String text = json.getString("body");
         return text == null
@@ -79,7 +80,7 @@ public final class PeekedMessage {
                 : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Where it came from and why; null unless it is a dead letter. */
+    /** Returns the queue that this dead letter came from and the reason, or null if this is not a dead letter. */
     public @Nullable DeadLetter deadLetter() {
         JsonObject letter = json.getJsonObject("deadLetter");
         if (letter == null) {

@@ -10,25 +10,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Decides the prepared messages that their producer has left undecided, for example because it crashed. It polls for
- * the overdue messages of one owner in one group, and asks a callback about each, one at a time.
+ * Commits or rolls back the prepared messages that their producer has left undecided, for example because it crashed.
+ * The checker polls for the overdue messages of one owner in one group, and calls a callback for each, one at a time.
  *
- * <p>It gets only messages that were prepared with the same API key. It goes on after lost connections, refusals and
- * failures of the callback, which it reports to the {@link ClientListener}. Safe for any thread.
+ * <p>It receives only messages that were prepared with the same API key. It continues after lost connections, refusals
+ * and failures of the callback, which it reports to the {@link ClientListener}. Safe for any thread.
  */
 public final class PreparedChecker implements AutoCloseable {
     private static final long POLL_MS = 2_000;
 
-    /** Few, since other checkers get the messages that this one has not decided within the check interval. */
+    /**
+     * The number of messages that one poll requests. It is small, because other checkers receive the messages that this
+     * checker has not decided within the check interval.
+     */
     private static final int BATCH_COUNT = 10;
 
-    /** What has become of the local transaction of a prepared message. */
+    /** The outcome of the local transaction that belongs to a prepared message. */
     public enum Verdict {
-        /** It has committed, so the message is to be delivered. */
+        /** The transaction has committed, so the message must be delivered. */
         COMMIT,
-        /** It has not committed, and never can. */
+        /** The transaction has not committed, and can no longer commit. */
         ROLL_BACK,
-        /** It is not known yet. A checker is asked again later. */
+        /** The outcome is not known yet. A checker is asked again later. */
         UNKNOWN
     }
 
@@ -85,7 +88,10 @@ public final class PreparedChecker implements AutoCloseable {
         };
     }
 
-    /** Done after the first response. If that is a refusal, it fails, and the checker is closed. */
+    /**
+     * Starts polling. The future completes after the first response. If that response is a refusal, the future fails
+     * and the checker is closed.
+     */
     CompletableFuture<Void> start() {
         session.onLoop(this::poll);
         return started;
@@ -144,7 +150,7 @@ public final class PreparedChecker implements AutoCloseable {
                 });
     }
 
-    /** Done once it is closed. */
+    /** Returns a future that completes when the checker is closed. */
     CompletableFuture<Void> closed() {
         return closed.copy();
     }
@@ -160,7 +166,7 @@ public final class PreparedChecker implements AutoCloseable {
 
     /**
      * Stops polling, and starts no further callback. Never blocks. The verdict of a running callback is still sent, if
-     * the client is open by then.
+     * the client is still open.
      */
     @Override
     public void close() {

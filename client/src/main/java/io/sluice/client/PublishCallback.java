@@ -2,15 +2,15 @@ package io.sluice.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Told once about the outcome of one message; the same object may serve any number of messages. */
+/** Receives the outcome of a published message, exactly once. One callback may be used for any number of messages. */
 @FunctionalInterface
 public interface PublishCallback {
     /**
-     * Called on the client's callback thread (on its event loop with {@link PublisherOptions#callbacksOnEventLoop});
-     * must not block there.
+     * Called on the client's callback thread, or on its event loop with {@link PublisherOptions#callbacksOnEventLoop}.
+     * It must not block.
      *
-     * @param sequence number of the message among the producer's
-     * @param rejection why it was not stored, or null: it is on disk on a majority
+     * @param sequence the sequence number of the message within its producer
+     * @param rejection the reason why the message was rejected, or null if it is on disk on a majority of its replicas
      */
     void onOutcome(long sequence, @Nullable PublishRejectedException rejection);
 }

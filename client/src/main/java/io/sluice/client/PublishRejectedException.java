@@ -2,7 +2,10 @@ package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
 
-/** A message was not stored, or (under {@code UNAVAILABLE} and {@code INTERNAL}) it is not known whether it was. */
+/**
+ * Reports that a message was not stored. With the codes {@code UNAVAILABLE} and {@code INTERNAL}, the message may or
+ * may not have been stored.
+ */
 public final class PublishRejectedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,8 +14,8 @@ public final class PublishRejectedException extends RuntimeException {
     private final long retryAfterMs;
 
     public PublishRejectedException(ErrorCode code, String message, long retryAfterMs) {
-        // Made for thousands of messages at once when a limit is met: no stack, it would show the event loop only.
-        super(code + ": " + message, null, false, false);
+        // A limit can reject thousands of messages at once, and a stack trace would show only the event loop.
+        super(code + ": " + message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
         this.code = code;
         this.reason = message;
         this.retryAfterMs = retryAfterMs;
@@ -22,12 +25,12 @@ public final class PublishRejectedException extends RuntimeException {
         return code;
     }
 
-    /** The message without the code in front. */
+    /** Returns the error message without the leading error code. */
     public String reason() {
         return reason;
     }
 
-    /** When it may be tried again, 0 where waiting does not help. */
+    /** Returns how long to wait before publishing the message again, or 0 if waiting does not help. */
     public long retryAfterMs() {
         return retryAfterMs;
     }

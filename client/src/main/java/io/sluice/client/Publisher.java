@@ -20,11 +20,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes to the queues of one group, in order, each message exactly once as long as this object lives.
+ * Publishes messages to the queues of one group, in order. Each message is stored exactly once, as long as this object
+ * lives.
  *
- * <p><em>Invariants:</em> every message that was taken gets one outcome, in the order of sequences unless some are
- * rejected; over a reconnect nothing is lost and nothing doubled. In a queue with partitions, messages and outcomes
- * keep their order for each key. Safe for any thread.
+ * <p><em>Invariants:</em> every accepted message gets one outcome. Outcomes arrive in the order of the sequence
+ * numbers, unless some messages are rejected. A reconnect neither loses nor duplicates a message. In a queue with
+ * partitions, messages and outcomes keep their order for each message key. Safe for any thread.
  */
 public final class Publisher implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 30_000;
@@ -46,10 +47,12 @@ public final class Publisher implements AutoCloseable {
     }
 
     /**
-     * Publishes a message; waits for room in the window, or fails, as the options say.
+     * Publishes a message. If the window is full, this method blocks or the message is rejected, depending on
+     * {@link PublisherOptions#blockWhenFull}.
      *
-     * @param queue name of a queue of the group
-     * @return completes when the message is on disk on a majority; fails with {@link PublishRejectedException}
+     * @param queue the name of a queue of the group
+     * @return a future that completes when the message is on disk on a majority of its replicas, or fails with
+     *     {@link PublishRejectedException}
      */
     public CompletableFuture<Confirmation> publish(String queue, Message message) {
         Pending pending = new Pending();
@@ -58,8 +61,8 @@ public final class Publisher implements AutoCloseable {
     }
 
     /**
-     * As {@link #publish(String, Message)}, without an object for each message. A message that is not taken is told to
-     * the callback at once, as sequence 0.
+     * As {@link #publish(String, Message)}, without allocating a future for each message. If the client itself rejects
+     * the message, it calls the callback at once, with the sequence number 0.
      */
     public void publish(String queue, Message message, PublishCallback callback) {
         Message toSend = compressed(message);
@@ -92,7 +95,8 @@ public final class Publisher implements AutoCloseable {
     /**
      * Publishes a message that enters its queue only when it is {@linkplain SluiceClient#commit committed}.
      *
-     * @param owner names the {@linkplain SluiceClient#checker checkers} that decide it if this program does not
+     * @param owner the name of the {@linkplain SluiceClient#checker checkers} that commit or roll back the message if
+     *     this program does not
      * @return the generated id, once the message is on disk; fails as {@link #publish(String, Message)} does
      */
     public CompletableFuture<String> prepare(String queue, Message message, String owner) {
@@ -100,8 +104,8 @@ public final class Publisher implements AutoCloseable {
     }
 
     /**
-     * Schedules or prepares a message under an id of the caller. The deferral can also name a partition, and the time
-     * of the first check.
+     * Schedules or prepares a message under an id that the caller chooses. The deferral can also specify a partition,
+     * and the time of the first check.
      *
      * @return the id, once the message is on disk; fails with {@code ALREADY_EXISTS} if a message waits under that id
      */
@@ -115,7 +119,7 @@ public final class Publisher implements AutoCloseable {
         return UUID.randomUUID().toString();
     }
 
-    /** The message waits in the home group, so it takes the plain name whatever its partition will be. */
+    /** Publishes a deferred message. It waits in the home group, so it is sent there whatever its partition is. */
     void defer(String queue, Message message, Deferral deferral, PublishCallback callback) {
         Message toSend = compressed(message);
         String problem = deferral.problem();
@@ -134,7 +138,10 @@ public final class Publisher implements AutoCloseable {
         }
     }
 
-    /** For messages that are stored together or not at all, perhaps with acks of the messages that they came from. */
+    /**
+     * Begins a transaction, whose messages are stored together or not at all. It can also ack the messages from which
+     * they were derived.
+     */
     public Transaction transaction() {
         return new Transaction(session, options, queue -> this, true);
     }
@@ -144,11 +151,12 @@ public final class Publisher implements AutoCloseable {
     }
 
     /**
-     * Publishes a request, and completes with the first reply. Never blocks. Dependents run on the client's event loop
-     * and must not block.
+     * Publishes a request, and returns a future of the first reply. Never blocks. Dependent stages run on the client's
+     * event loop and must not block.
      *
-     * @return fails with {@link TimeoutException} if no reply comes in time, with {@link PublishRejectedException} if
-     *     the request is rejected, and with {@link SluiceException} if the connection ends first
+     * @return a future that fails with {@link TimeoutException} if no reply arrives in time, with
+     *     {@link PublishRejectedException} if the request is rejected, and with {@link SluiceException} if the
+     *     connection ends first
      */
     public CompletableFuture<ReplyMessage> request(String queue, Message message, long timeoutMs) {
         return request(queue, message, timeoutMs, (addressed, callback) -> publish(queue, addressed, callback));
@@ -164,14 +172,14 @@ public final class Publisher implements AutoCloseable {
                         : CompletableFuture.completedFuture(replies.get(0)));
     }
 
-    /** As {@link #request}, but completes with {@code count} replies, or with fewer or none when the time is over. */
+    /** As {@link #request}, but completes with {@code count} replies, or with fewer or none after the timeout. */
     public CompletableFuture<List<ReplyMessage>> requestMany(String queue, Message message, int count, long timeoutMs) {
         return ask(message, count, timeoutMs, false, (addressed, callback) -> publish(queue, addressed, callback));
     }
 
     /**
-     * As {@link #requestMany}, but the time for the replies begins when the request is stored. Until then it waits as
-     * {@link SluiceClient#orTimeoutUnlessHeld} does, and fails with {@link SluiceException}.
+     * As {@link #requestMany}, but the timeout for the replies begins when the request is stored. The wait for that
+     * confirm is limited as by {@link SluiceClient#orTimeoutUnlessHeld}, and fails with {@link SluiceException}.
      */
     public CompletableFuture<List<ReplyMessage>> requestPatiently(
             String queue, Message message, int count, long timeoutMs) {
@@ -190,7 +198,7 @@ public final class Publisher implements AutoCloseable {
             }
             publish.accept(Interchange.wantingOutcome(request, session.maxMessageBytes()), (sequence, rejection) -> {
                 if (rejection != null && rejection.code() == ErrorCode.TOO_LARGE) {
-                    // Only the server knows the tenant's limit, which may leave no room for the header.
+                    // The added header may exceed the tenant's size limit, which the client cannot check.
                     session.onLoop(() -> publish.accept(Interchange.wantingOutcome(request, 0), callback));
                 } else {
                     callback.onOutcome(sequence, rejection);
@@ -199,7 +207,7 @@ public final class Publisher implements AutoCloseable {
         });
     }
 
-    /** As {@link #requestMany}, with all replies that come in the time, up to 10,000. */
+    /** As {@link #requestMany}, with all replies that arrive before the timeout, up to 10,000. */
     public CompletableFuture<List<ReplyMessage>> requestAll(String queue, Message message, long timeoutMs) {
         return requestMany(queue, message, ReplyChannel.MOST_REPLIES, timeoutMs);
     }
@@ -238,32 +246,33 @@ public final class Publisher implements AutoCloseable {
     }
 
     /**
-     * Waits until every message published so far has an outcome. On the client's event loop it does not wait.
+     * Waits until every message published so far has an outcome. On the client's event loop, it does not wait.
      *
-     * @return whether it came to that within the time
+     * @return whether all outcomes arrived before the timeout
      */
     public boolean awaitOutcomes(long timeoutMs) throws InterruptedException {
         return channel.buffer().awaitOutcomes(timeoutMs);
     }
 
     /**
-     * Stops publishing: what was not sent yet fails and is not stored, what was sent gets its outcome, and no further
-     * message is taken.
+     * Stops publishing. Messages that have not been sent yet fail, and are not stored. Messages that have been sent
+     * still get their outcomes. Further messages are rejected.
      */
     public void cancelUnsent() {
         channel.buffer().cancelUnsent();
         channel.partitions().stop().forEach(each -> each.buffer().cancelUnsent());
     }
 
-    /** The wait of {@link #close}, for a caller that must not block and takes no further message. */
+    /** Starts the timeout of {@link #close}, for a caller that must not block and that publishes no further message. */
     WaitTimer.Wait beginCloseWait() {
         return channel.buffer().beginWait(CLOSE_WAIT_MS);
     }
 
     /**
-     * Waits for all outcomes, also under a rate. Fails what has none after 30 s in which no outcome came and the server
-     * did not hold this client back. Messages that are published meanwhile do not prolong the wait beyond 30 s. To
-     * leave sooner, call {@link #cancelUnsent} first. On the client's event loop it does not wait.
+     * Waits for all outcomes, even while the publisher is throttled, and then closes it. The remaining messages fail
+     * after 30 s in which no outcome arrived and the server did not delay this client. Messages that are published
+     * meanwhile do not prolong the wait beyond 30 s. To close sooner, call {@link #cancelUnsent} first. On the client's
+     * event loop, this method does not wait.
      */
     @Override
     public void close() {

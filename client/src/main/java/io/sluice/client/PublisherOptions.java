@@ -1,25 +1,27 @@
 package io.sluice.client;
 
 /**
- * How a publisher works; start from {@link #DEFAULT}.
+ * The options of a {@link Publisher}. Start from {@link #DEFAULT}. Each {@code with} method returns a copy.
  *
- * @param producerName keeps its sequences over restarts of the application, and fences an older publisher of the same
- *     name; belongs to the key that used it first; empty: a name of its own
- * @param windowMessages most messages without an outcome
- * @param windowBytes most bytes of them; one message may always be under way
- * @param blockWhenFull whether {@code publish} waits for room in the window; else it fails with {@code THROTTLED}
- * @param rejectOverRate whether the server rejects what is over a rate limit instead of pacing this publisher
- * @param retryThrottled whether messages rejected as {@code THROTTLED} are published again after the wait that the
- *     server names, behind later ones; never where {@code rejectOverRate} or the tenant's limit {@code overRate} wants
- *     publishes over a rate rejected
- * @param compressAboveBytes bodies of at least this size are compressed with LZ4 where that helps, 0: none
- * @param batchMessages most messages in a frame
- * @param batchBytes most bytes of messages in a frame; a larger message travels alone
- * @param outcomeTimeoutMs what was sent and brought no outcome for so long is sent again (under its sequence, so it is
- *     not doubled)
- * @param callbacksOnEventLoop whether callbacks run on the event loop: cheaper, but they must be quick and must not
- *     publish blockingly
- * @param mandatory whether a message that no subscription of its topic wants is rejected as {@code NO_ROUTE}
+ * @param producerName a name under which the sequence numbers continue after a restart of the application. A new
+ *     publisher fences an older one of the same name. The name belongs to the API key that used it first. If it is
+ *     empty, the client generates a unique name
+ * @param windowMessages the maximum number of messages without an outcome
+ * @param windowBytes the maximum size of the messages without an outcome; a single message may exceed it
+ * @param blockWhenFull whether {@code publish} blocks while the window is full; if not, it fails with {@code THROTTLED}
+ * @param rejectOverRate whether the server rejects messages over a rate limit instead of throttling this publisher
+ * @param retryThrottled whether messages that were rejected as {@code THROTTLED} are published again after the wait
+ *     that the server specifies, behind later messages. They are never retried if {@code rejectOverRate} or the
+ *     tenant's limit {@code overRate} requires that publishes over a rate are rejected
+ * @param compressAboveBytes the size from which a body is compressed with LZ4, if that makes it smaller; 0 disables
+ *     compression
+ * @param batchMessages the maximum number of messages in a frame
+ * @param batchBytes the maximum size of the messages in a frame; a larger message is sent alone
+ * @param outcomeTimeoutMs the time after which a message without an outcome is sent again. It keeps its sequence
+ *     number, so it is not duplicated
+ * @param callbacksOnEventLoop whether callbacks run on the event loop; this is cheaper, but callbacks must be quick,
+ *     and must not call a {@code publish} that blocks
+ * @param mandatory whether a message that matches no subscription of its topic is rejected as {@code NO_ROUTE}
  */
 public record PublisherOptions(
         String producerName,
@@ -34,8 +36,19 @@ public record PublisherOptions(
         long outcomeTimeoutMs,
         boolean callbacksOnEventLoop,
         boolean mandatory) {
-    public static final PublisherOptions DEFAULT =
-            new PublisherOptions("", 16_384, 8 << 20, true, false, true, 0, 1_024, 512 << 10, 30_000, false, false);
+    public static final PublisherOptions DEFAULT = new PublisherOptions(
+            /* producerName= */ "",
+            /* windowMessages= */ 16_384,
+            /* windowBytes= */ 8 << 20,
+            /* blockWhenFull= */ true,
+            /* rejectOverRate= */ false,
+            /* retryThrottled= */ true,
+            /* compressAboveBytes= */ 0,
+            /* batchMessages= */ 1_024,
+            /* batchBytes= */ 512 << 10,
+            /* outcomeTimeoutMs= */ 30_000,
+            /* callbacksOnEventLoop= */ false,
+            /* mandatory= */ false);
 
     public PublisherOptions {
         if (outcomeTimeoutMs < 1) {
@@ -75,7 +88,7 @@ public record PublisherOptions(
                 batchBytes,
                 outcomeTimeoutMs,
                 callbacksOnEventLoop,
-                false);
+                /* mandatory= */ false);
     }
 
     public PublisherOptions withMandatory(boolean value) {

@@ -9,13 +9,13 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Settles one message that a {@link Receiver} got: from any client of the tenant, over any node. After the end of its
- * lease {@link #ack} still counts, until another client has the message.
+ * Settles one message that a {@link Receiver} has received. Any client of the tenant can use the receipt, through any
+ * node. After the lease has expired, {@link #ack} still takes effect until another client receives the message.
  *
- * <p>No method blocks. What they return is done when the decision is on disk, with {@code false} if the message was
- * settled before, or another client has it. It is {@code false} too if the decision had to be sent again since
- * its first answer got lost with a connection. It fails with a {@link SluiceException} if the server refuses, or the
- * client is closed. Dependents run on the client's event loop and must not block. Safe for any thread.
+ * <p>No method blocks. Each future completes when the settlement is on disk. Its value is {@code false} if the message
+ * was settled before, or another client has it. It is also {@code false} if the settlement had to be sent again because
+ * the first response was lost with a connection. The future fails with a {@link SluiceException} if the server refuses,
+ * or the client is closed. Dependent stages run on the client's event loop and must not block. Safe for any thread.
  */
 public final class Receipt {
     private final ReceiptChannel channel;
@@ -29,33 +29,33 @@ public final class Receipt {
         this.bytes = bytes;
     }
 
-    /** The message is done. */
+    /** Acks the message, which marks it as processed. */
     public CompletableFuture<Boolean> ack() {
         return settle(Action.ACK, 0);
     }
 
-    /** The message failed: to be delivered again after the queue's own back-off. */
+    /** Reports that the message has failed. It is redelivered after the queue's back-off. */
     public CompletableFuture<Boolean> nack() {
         return settle(Action.REQUEUE, Nack.QUEUE_BACKOFF);
     }
 
     /**
-     * The message failed.
+     * Reports that the message has failed.
      *
-     * @param requeue whether it is delivered again; else it is dead-lettered, or dropped where the queue has no
+     * @param requeue whether the message is redelivered; if not, it is dead-lettered, or dropped if the queue has no
      *     dead-letter queue
-     * @param delayMs before it is delivered again, 0 for at once
+     * @param delayMs the delay before the redelivery, or 0 for none
      */
     public CompletableFuture<Boolean> nack(boolean requeue, long delayMs) {
         return settle(requeue ? Action.REQUEUE : Action.DISCARD, Math.max(0, delayMs));
     }
 
-    /** The message was not processed: back to its place in the queue at once, without a failure. */
+    /** Returns the message unprocessed to its position in the queue, at once. This does not count as a failure. */
     public CompletableFuture<Boolean> release() {
         return settle(Action.RELEASE, 0);
     }
 
-    /** The work takes longer: the lease ends after this time from now on. */
+    /** Extends the lease, so that it expires {@code leaseMs} from now. */
     public CompletableFuture<Boolean> extend(long leaseMs) {
         return settle(Action.EXTEND, Math.max(0, leaseMs));
     }
@@ -78,7 +78,7 @@ public final class Receipt {
         return channel.settle(bytes, action, delayMs).thenApply(state -> state == State.DONE);
     }
 
-    /** For {@link SluiceClient#receipt}. */
+    /** Returns the receipt as text, which {@link SluiceClient#receipt} accepts. */
     @Override
     public String toString() {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

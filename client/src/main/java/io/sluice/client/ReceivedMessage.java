@@ -5,15 +5,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that a {@link Receiver} got, leased to this application until it settles it with the receipt.
+ * A message that a {@link Receiver} has received. It is leased to the application, which settles it with the receipt.
  *
- * @param body decompressed
- * @param key an empty string if it has none
- * @param deliveryCount 1 for the first delivery
- * @param timestampMs when it was published, by the server's clock
- * @param firstDeliveredMs when a receiver got it for the first time
- * @param deadLetter why it is in a dead-letter queue, null in others
- * @param offset its place in a stream, from 1 on; 0 in a queue of another form
+ * @param body the decompressed body
+ * @param key the message key, or an empty string
+ * @param deliveryCount how often the message has been delivered, which is 1 for the first delivery
+ * @param timestampMs when the message was published, by the server's clock
+ * @param firstDeliveredMs when a receiver first received the message
+ * @param deadLetter the origin of a dead letter and the reason; null for other messages
+ * @param offset the offset of the message in its stream, starting at 1; 0 for other queue types
  */
 public record ReceivedMessage(
         byte[] body,
@@ -25,7 +25,7 @@ public record ReceivedMessage(
         @Nullable DeadLetter deadLetter,
         Receipt receipt,
         long offset) {
-    /** Of a queue that is no stream. */
+    /** Creates a message of a queue that is not a stream. */
     public ReceivedMessage(
             byte[] body,
             String key,
@@ -38,7 +38,7 @@ public record ReceivedMessage(
         this(body, key, headers, deliveryCount, timestampMs, firstDeliveredMs, deadLetter, receipt, 0);
     }
 
-    /** The partition of its queue, from 0 on. Each partition has its own offsets. */
+    /** Returns the message's partition, starting at 0. Each partition has its own offsets. */
     public int partition() {
         return receipt.partition();
     }

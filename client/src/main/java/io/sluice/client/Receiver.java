@@ -9,10 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Takes messages of a queue when the application asks for them, where a {@link Consumer} is sent them ahead.
+ * Pulls messages from a queue when the application requests them. In contrast, the server pushes messages to a
+ * {@link Consumer} in advance.
  *
- * <p>Nothing has to be closed. Messages are leased: unless one is settled or extended in time, it returns to the queue,
- * and that counts as a failure. Safe for any thread.
+ * <p>A receiver need not be closed. Messages are leased: a message that is not settled or extended in time returns to
+ * the queue, and that counts as a failure. Each {@code with} method returns a copy. Safe for any thread.
  */
 public final class Receiver {
     private final PullChannel channel;
@@ -28,8 +29,8 @@ public final class Receiver {
     }
 
     /**
-     * The same with another lease; 30 s are usual, 12 hours the most. With less than 2 s, you may get a message whose
-     * lease ended on its way.
+     * Sets the duration of the lease. The default is 30 s, and the maximum is 12 hours. With less than 2 s, you may
+     * receive a message whose lease has expired in transit.
      */
     public Receiver withLeaseMs(int value) {
         if (value < 1) {
@@ -39,7 +40,8 @@ public final class Receiver {
     }
 
     /**
-     * The same for a durable subscription. It must exist, unless a filter or an option below is set: then it is made.
+     * Names the durable subscription to receive from. The subscription must exist, unless a filter or another option of
+     * the subscription is set: then the server creates it.
      */
     public Receiver withSubscription(String name) {
         String problem = new SubscriptionSpec(name, "", true).problem();
@@ -49,22 +51,22 @@ public final class Receiver {
         return with(subscription.withName(name));
     }
 
-    /** Gets only messages whose key matches, for example {@code orders.#}. */
+    /** Receives only messages whose message key matches the filter, for example {@code orders.#}. */
     public Receiver withFilter(String filter) {
         return with(subscription.withFilter(filter));
     }
 
-    /** Gets only messages that match a selector, for example {@code region = 'eu' AND total > 100}. */
+    /** Receives only messages that match a selector, for example {@code region = 'eu' AND total > 100}. */
     public Receiver withWhere(String selector) {
         return with(subscription.withWhere(selector));
     }
 
-    /** Where the subscription begins if it is new. */
+    /** Sets the position at which a new subscription starts. An existing subscription keeps its position. */
     public Receiver withStart(StartPosition start) {
         return with(subscription.withStart(start));
     }
 
-    /** Has the server delete the durable subscription, with its messages, once nobody has used it for so long. */
+    /** Makes the server delete the durable subscription, with its messages, after it has been unused for this time. */
     public Receiver withExpireAfterMs(long value) {
         return with(subscription.withExpireAfterMs(value));
     }
@@ -74,17 +76,17 @@ public final class Receiver {
         return with(subscription.withMode(mode));
     }
 
-    /** Sets all that concerns the subscription at once. */
+    /** Replaces all options of the subscription at once. */
     public Receiver with(SubscriptionSpec other) {
         return new Receiver(channel, queue, other, leaseMs);
     }
 
     /**
-     * Gets up to so many messages, and waits for the first one if there is none.
+     * Receives up to {@code maxMessages} messages. If none is ready, waits for the first one.
      *
-     * @param waitMs 0 for an answer at once
-     * @return none if nothing came in time
-     * @throws SluiceException if the server refuses, answers later than the lease lasts, or cannot be reached
+     * @param waitMs the longest wait for the first message; with 0, the server responds at once
+     * @return the messages, or an empty list if none arrived in time
+     * @throws SluiceException if the server refuses, cannot be reached, or responds after the lease has expired
      */
     public List<ReceivedMessage> receive(int maxMessages, long waitMs) {
         if (channel.isLoop()) {
@@ -105,8 +107,8 @@ public final class Receiver {
     }
 
     /**
-     * As {@link #receive}, without blocking. If the result is cancelled, messages that are on their way return to the
-     * queue, without a failure. Dependents run on the client's event loop and must not block.
+     * As {@link #receive}, without blocking. If the future is cancelled, messages in transit return to the queue, which
+     * does not count as a failure. Dependent stages run on the client's event loop and must not block.
      */
     public CompletableFuture<List<ReceivedMessage>> receiveAsync(int maxMessages, long waitMs) {
         if (maxMessages < 1 || waitMs < 0) {

@@ -32,10 +32,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to Sluice that restores itself: the place to get publishers and consumers from.
+ * A connection to Sluice, and the entry point of this library. It creates publishers, consumers, receivers and
+ * transactions.
  *
- * <p>One client has one connection and one event loop. When the connection is lost it reconnects until it succeeds, or
- * until the server refuses the credentials. Safe for any thread; its blocking methods refuse to run on its event loop.
+ * <p>A client has one connection and one event loop. When the connection is lost, the client reconnects until it
+ * succeeds, or until the server refuses the credentials. Safe for any thread, but the blocking methods throw if they
+ * are called on the client's event loop.
  */
 public final class SluiceClient implements AutoCloseable {
 
@@ -82,8 +84,8 @@ public final class SluiceClient implements AutoCloseable {
     /**
      * Connects to one of the seeds.
      *
-     * @throws SluiceException when none answers ({@code UNAVAILABLE}) or one refuses ({@code UNAUTHENTICATED},
-     *     {@code FORBIDDEN}, …)
+     * @throws SluiceException if no seed responds ({@code UNAVAILABLE}), or a seed refuses the client
+     *     ({@code UNAUTHENTICATED}, {@code FORBIDDEN}, …)
      */
     public static SluiceClient connect(ClientOptions options) {
         VertxVersion.require();
@@ -108,7 +110,7 @@ public final class SluiceClient implements AutoCloseable {
         }
     }
 
-    /** Does not block. After a failure the caller must {@link #abandon} the client. */
+    /** Starts to connect, without blocking. After a failure, the caller must {@link #abandon} the client. */
     CompletableFuture<Void> connecting() {
         CompletableFuture<Void> connected = new CompletableFuture<>();
         session.start().future().onComplete(connected::complete, connected::completeExceptionally);
@@ -126,14 +128,15 @@ public final class SluiceClient implements AutoCloseable {
         return session;
     }
 
+    /** As {@link #publisher(String, PublisherOptions)}, with default options. */
     public Publisher publisher(String group) {
         return publisher(group, PublisherOptions.DEFAULT);
     }
 
     /**
-     * Opens a publisher for a group and waits until the server did too.
+     * Opens a publisher for a group, and waits until the server has opened its producer.
      *
-     * @throws SluiceException when the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not answer
+     * @throws SluiceException if the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not respond
      */
     public Publisher publisher(String group, PublisherOptions publisherOptions) {
         Publisher publisher = openPublisher(group, publisherOptions, "auto-");
@@ -141,7 +144,7 @@ public final class SluiceClient implements AutoCloseable {
         return publisher;
     }
 
-    /** @param prefix of a generated producer name */
+    /** @param prefix the prefix of the producer name, if the name is generated */
     private Publisher openPublisher(String group, PublisherOptions publisherOptions, String prefix) {
         requireOtherThread();
         CompletableFuture<Publisher> opening = opening(group, publisherOptions, prefix);
@@ -154,7 +157,7 @@ public final class SluiceClient implements AutoCloseable {
         }
     }
 
-    /** Does not block. */
+    /** Starts to open a publisher, without blocking. */
     CompletableFuture<Publisher> opening(String group, PublisherOptions publisherOptions, String prefix) {
         String problem = Partitions.problem(group);
         if (problem != null) {
@@ -162,7 +165,7 @@ public final class SluiceClient implements AutoCloseable {
         }
         String given = publisherOptions.producerName();
         String name = given.isEmpty() ? prefix + randomHex() : given;
-        // With room for the frame's own fields and many sections.
+        // Leave space in the frame for its own fields and for many section headers.
         int batchBytes = Math.min(publisherOptions.batchBytes(), Math.max(1, session.maxMessageBytes() / 2));
         PublisherOptions fitting = publisherOptions.withBatch(publisherOptions.batchMessages(), batchBytes);
         ProducerChannel channel = new ProducerChannel(session, group, name, fitting);
@@ -185,25 +188,25 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Consumes a queue, message by message.
+     * Subscribes to a queue, and calls the handler for each message.
      *
      * @param queue {@code group/queue}
-     * @throws SluiceException when the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not answer
+     * @throws SluiceException if the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not respond
      */
     public Consumer consumer(String queue, ConsumerOptions consumerOptions, DeliveryHandler handler) {
         return subscribe(queue, consumerOptions, HandlerRunner.Handlers.of(handler));
     }
 
-    /** As {@link #consumer}, with messages as they arrived together: cheaper. */
+    /** As {@link #consumer}, but calls the handler once for each batch that arrives, which is cheaper. */
     public Consumer batchConsumer(String queue, ConsumerOptions consumerOptions, BatchHandler handler) {
         return subscribe(queue, consumerOptions, HandlerRunner.Handlers.of(handler));
     }
 
     /**
-     * As {@link #consumer}, with the messages that have gathered while the handler was busy, however they were
-     * published. No list waits to fill up.
+     * As {@link #consumer}, but passes the handler a list of the messages that arrived while it was busy, regardless of
+     * the batches in which they were published. The client never waits for a list to fill up.
      *
-     * @param maxCount most messages in a list; the prefetch bounds it too
+     * @param maxCount the maximum number of messages in a list; the prefetch also limits it
      */
     public Consumer listConsumer(String queue, ConsumerOptions consumerOptions, int maxCount, ListHandler handler) {
         if (maxCount < 1) {
@@ -231,7 +234,7 @@ public final class SluiceClient implements AutoCloseable {
         return consumer;
     }
 
-    /** Does not block. After a failure the caller must abandon the consumer's channel. */
+    /** Starts to subscribe, without blocking. After a failure, the caller must abandon the consumer's channel. */
     CompletableFuture<Void> subscribing(Consumer consumer) {
         ConsumerChannel channel = consumer.channel();
         session.onLoop(() -> session.register(channel));
@@ -242,19 +245,19 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Takes messages of a queue when the application asks for them.
+     * Returns a receiver, which pulls messages from a queue when the application requests them.
      *
-     * @param queue {@code group/queue}; whether it exists shows with the first message that is asked for
+     * @param queue {@code group/queue}; the first receive fails if the queue does not exist
      */
     public Receiver receiver(String queue) {
         return new Receiver(pulls, QueueAddress.of(queue).toString(), SubscriptionSpec.NONE, Receive.DEFAULT_LEASE_MS);
     }
 
     /**
-     * The receipt of a message that a receiver of this tenant got, perhaps in another process.
+     * Parses the receipt of a message that a receiver of this tenant has received, possibly in another process.
      *
-     * @param text {@link Receipt#toString()}, or as the JSON protocol has it
-     * @throws IllegalArgumentException for what is no receipt
+     * @param text the result of {@link Receipt#toString()}, or a receipt of the JSON protocol
+     * @throws IllegalArgumentException if the text is not Base64
      */
     public Receipt receipt(String text) {
         return new Receipt(
@@ -262,19 +265,21 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Cancels a message of {@link Publisher#schedule}, whose confirm must have come. The client repeats the request
-     * through lost connections and elections. Dependents run on the client's event loop, and must not block.
+     * Cancels a message of {@link Publisher#schedule}. Wait for the message's confirm first. The client retries the
+     * request after lost connections and elections. Dependent stages run on the client's event loop, and must not
+     * block.
      *
      * @param queue {@code group/queue}
-     * @return {@code CANCELLED}, {@code TOO_LATE}, or {@code UNKNOWN} if the server knows no such message. Fails with
-     *     {@link SluiceException}
+     * @return {@code CANCELLED}, {@code TOO_LATE}, or {@code UNKNOWN} if the server has no record of the message. Fails
+     *     with {@link SluiceException}
      */
     public CompletableFuture<DeferralOutcome> cancel(String queue, String id) {
         return deferrals.decide(queue, id, Decision.CANCEL);
     }
 
     /**
-     * Lets a message of {@link Publisher#prepare} enter its queue. Otherwise as {@link #cancel}.
+     * Commits a message of {@link Publisher#prepare}, so that it enters its queue. Retries and threads are as for
+     * {@link #cancel}.
      *
      * @return {@code COMMITTED}, {@code ROLLED_BACK} if that decision came first, or {@code UNKNOWN}
      */
@@ -283,7 +288,7 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Drops a message of {@link Publisher#prepare}. Otherwise as {@link #cancel}.
+     * Drops a message of {@link Publisher#prepare}. Retries and threads are as for {@link #cancel}.
      *
      * @return {@code ROLLED_BACK}, {@code COMMITTED} if that decision came first, or {@code UNKNOWN}
      */
@@ -306,9 +311,9 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Starts to decide the overdue prepared messages of an owner in a group.
+     * Starts a checker, which commits or rolls back the overdue prepared messages of an owner in a group.
      *
-     * @throws SluiceException when the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not answer
+     * @throws SluiceException if the server refuses ({@code NOT_FOUND}, {@code FORBIDDEN}, …) or does not respond
      */
     public PreparedChecker checker(String group, String owner, PreparedChecker.Callback callback) {
         requireOtherThread();
@@ -323,7 +328,7 @@ public final class SluiceClient implements AutoCloseable {
         }
     }
 
-    /** Does not block. */
+    /** Starts a checker, without blocking. */
     CompletableFuture<PreparedChecker> checking(
             String group,
             String owner,
@@ -344,10 +349,11 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Continues with another secret of the same key, after the key was rotated. Publishers and consumers move to a new
+     * Switches to the new secret of the same API key, after the key was rotated. Publishers and consumers move to a new
      * connection, with all messages that have no outcome yet.
      *
-     * @throws SluiceException when the server refuses the key or does not answer; the client then keeps the old secret
+     * @throws SluiceException if the server refuses the API key or does not respond; the client then keeps the old
+     *     secret
      */
     public void useKey(String key) {
         CompletableFuture<Void> used = new CompletableFuture<>();
@@ -356,15 +362,15 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * What a confirm means in a group that this client publishes to or consumes. It follows changes of the group's
-     * storage, and is {@link Durability#UNKNOWN} for other groups.
+     * Returns what a confirm guarantees in a group that this client publishes to or consumes. The result follows
+     * changes of the group's storage. It is {@link Durability#UNKNOWN} for other groups.
      */
     public Durability durability(String group) {
         return session.durability(group);
     }
 
     /**
-     * As {@link Delivery#reply}, for a request that was pulled or passed on.
+     * As {@link Delivery#reply}, for a request that was pulled by a receiver or forwarded by another program.
      *
      * @param address the request's header {@code reply-to}
      */
@@ -373,18 +379,19 @@ public final class SluiceClient implements AutoCloseable {
     }
 
     /**
-     * Limits a wait for a confirm, as the client limits its own waits. The timeout begins again as long as the server
-     * holds this client's publishes back, for up to an hour. Dependents must not block.
+     * Adds a timeout to a wait for a confirm, as the client does for its own waits. The timeout restarts while the
+     * server delays this client's publishes, for up to an hour. Dependent stages must not block.
      *
-     * @return completes as the future does, or fails with a {@link TimeoutException}; the future stays as it is
+     * @return a future that completes as the given one does, or fails with a {@link TimeoutException}; the given future
+     *     is not changed
      */
     public <T> CompletableFuture<T> orTimeoutUnlessHeld(CompletableFuture<T> future, long timeoutMs) {
         return session.patience().limit(future, timeoutMs);
     }
 
     /**
-     * As {@link BlockingQueue#poll(long, TimeUnit)}, for what a consumer of this client puts into the queue.
-     * The timeout begins again while the server holds publishes or deliveries back, for up to an hour.
+     * As {@link BlockingQueue#poll(long, TimeUnit)}, for a queue that a consumer of this client fills. The timeout
+     * restarts while the server delays this client's publishes or deliveries, for up to an hour.
      */
     public <T> @Nullable T pollUnlessHeld(BlockingQueue<T> arrivals, long timeoutMs) throws InterruptedException {
         WaitTimer.Wait wait = session.patience().begin(timeoutMs, WaitTimer.Awaited.DELIVERY);
@@ -395,7 +402,7 @@ public final class SluiceClient implements AutoCloseable {
         return next;
     }
 
-    /** Whether the server holds this client's publishes or deliveries back now, for example for a rate. */
+    /** Returns whether the server is delaying this client's publishes or deliveries, for example for a rate limit. */
     public boolean isHeldBack() {
         return session.patience().isHeld() || session.patience().areDeliveriesHeld();
     }
@@ -440,7 +447,7 @@ public final class SluiceClient implements AutoCloseable {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Closes consumers and publishers (waiting for their outcomes), then the connection. */
+    /** Closes the consumers and publishers, waits for the outcomes of published messages, and closes the connection. */
     @Override
     public void close() {
         if (callbacks.isClosed()) {
@@ -448,7 +455,7 @@ public final class SluiceClient implements AutoCloseable {
         }
         requireOtherThread();
         if (!closing.compareAndSet(false, true)) {
-            // Not for long: the other caller may wait for this one's handler.
+            // Wait only briefly, because the first caller may be waiting for the handler that made this call.
             session.patience()
                     .begin(CLOSE_WAIT_MS, WaitTimer.Awaited.OTHER)
                     .limit(released)
@@ -471,7 +478,7 @@ public final class SluiceClient implements AutoCloseable {
         return released();
     }
 
-    /** Closes the consumers on a thread of its own, and refuses new ones. The rest stays usable. Never fails. */
+    /** Closes the consumers on another thread, and refuses new consumers. Publishers stay usable. Never fails. */
     CompletableFuture<Void> closeConsumersInBackground() {
         consumersClosed = true;
         CompletableFuture<Void> closed = released();
@@ -487,7 +494,10 @@ public final class SluiceClient implements AutoCloseable {
         return closed;
     }
 
-    /** All at once: without a connection each waits for the next one. */
+    /**
+     * Starts to close all consumers at once. Without a connection, each of them waits for a reconnect, and those waits
+     * must overlap.
+     */
     private List<Consumer> beginClosingConsumers() {
         List<Consumer> consumers = new ArrayList<>();
         for (AutoCloseable each : open) {
@@ -499,7 +509,7 @@ public final class SluiceClient implements AutoCloseable {
         return consumers;
     }
 
-    /** Done when the client is closed. */
+    /** Returns a future that completes when the client is closed. */
     CompletableFuture<Void> released() {
         return released.copy();
     }
@@ -526,7 +536,7 @@ public final class SluiceClient implements AutoCloseable {
         await(closed, CLOSE_WAIT_MS, "the connection did not close");
     }
 
-    /** Publishers and consumers that {@link #close} would close. */
+    /** Returns the number of publishers, consumers and checkers that {@link #close} would close. */
     int openCount() {
         return open.size();
     }

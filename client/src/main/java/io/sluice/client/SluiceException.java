@@ -2,7 +2,7 @@ package io.sluice.client;
 
 import io.sluice.protocol.ErrorCode;
 
-/** The server refused something, or can't be reached; the code says whether trying again can help. */
+/** Thrown if the server refuses a request or cannot be reached. The error code shows whether a retry can help. */
 public final class SluiceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +15,7 @@ public final class SluiceException extends RuntimeException {
         this.reason = message;
     }
 
-    /** A new exception for the same refusal, with the caller's stack. */
+    /** Returns a new exception for the same refusal, with the caller's stack trace. */
     SluiceException again() {
         return new SluiceException(code, reason);
     }
@@ -24,7 +24,7 @@ public final class SluiceException extends RuntimeException {
         return code;
     }
 
-    /** The message without the code in front. */
+    /** Returns the error message without the leading error code. */
     public String reason() {
         return reason;
     }

@@ -9,10 +9,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes, tenant and key in one text: {@code sluice://TENANT:KEY@host1,host2:7620}, or {@code sluices://} for TLS.
+ * A connection URL, which names the nodes, the tenant and the API key: {@code sluice://TENANT:KEY@host1,host2:7620}, or
+ * {@code sluices://} for TLS.
  *
- * <p>A port is a node's TCP port, 7610 by default. Its HTTP port is the next one, unless {@code ?http=PORT} names one
- * for all hosts, or {@code ?http=PORT,PORT} one for each. Neither errors nor {@link #toString} show the key. Immutable.
+ * <p>The port of a host is the node's TCP port, 7610 by default. The node's HTTP port is the next higher port, unless
+ * {@code ?http=PORT} names one for all hosts, or {@code ?http=PORT,PORT} names one for each host. Neither errors nor
+ * {@link #toString} show the API key. Immutable.
  */
 public final class SluiceUrl {
     private static final int DEFAULT_PORT = 7610;
@@ -48,7 +50,11 @@ public final class SluiceUrl {
         }
     }
 
-    /** @throws IllegalArgumentException if the text is null or no such URL */
+    /**
+     * Parses a URL.
+     *
+     * @throws IllegalArgumentException if the text is null or not a valid Sluice URL
+     */
     public static SluiceUrl parse(@Nullable String text) {
         if (text == null || text.isBlank()) {
             throw wrong("is missing; if it comes from the environment, the variable is not set");
@@ -100,12 +106,12 @@ public final class SluiceUrl {
         return key;
     }
 
-    /** {@code host:port} of each node's TCP port. */
+    /** Returns {@code host:port} of each node's TCP port. */
     public List<String> seeds() {
         return List.copyOf(seeds);
     }
 
-    /** {@code http://host:port} or {@code https://host:port} of each node. */
+    /** Returns {@code http://host:port} or {@code https://host:port} of each node's HTTP port. */
     public List<String> servers() {
         return List.copyOf(servers);
     }

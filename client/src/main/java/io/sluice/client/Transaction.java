@@ -18,13 +18,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acks and messages that take effect together or not at all. So the results of a message are stored once, whatever
- * fails on the way.
+ * A set of acks and publishes that take effect together or not at all. A program that acks a message and publishes its
+ * results in one transaction stores those results exactly once, whatever fails.
  *
- * <p>All messages to ack must be in one shard, and in one partition. Results may go to any queue of the tenant; those
+ * <p>All messages to ack must be in one shard, and in one partition. Results may go to any queue of the tenant. Results
  * for another shard arrive shortly after the commit.
  *
- * <p>Nothing happens before {@link #commit}: to roll back, drop this object.
+ * <p>Nothing is sent before {@link #commit}. To roll back, drop this object.
  *
  * <p><em>Confined to:</em> one thread.
  */
@@ -45,9 +45,9 @@ public final class Transaction {
     record Addressed(String queue, Message message, int bodyCrc) {}
 
     /**
-     * What is committed.
+     * The immutable content of a transaction that is being committed.
      *
-     * @param deliveries null where an atomic PUBLISH is enough, which servers of all releases take
+     * @param deliveries the batches to ack; null if an atomic PUBLISH is enough, which servers of all releases accept
      */
     record Content(
             List<byte[]> receipts,
@@ -55,7 +55,7 @@ public final class Transaction {
             int bytes,
             @Nullable List<DeliveryBatch> deliveries) {
 
-        /** Sequences that it uses. */
+        /** Returns how many sequence numbers the transaction uses. */
         int count() {
             return deliveries == null ? messages.size() : 1;
         }
@@ -70,7 +70,7 @@ public final class Transaction {
     /**
      * @param publishers finds the publisher that commits, by the address of the first queue that is acked or published
      *     to
-     * @param ofPublisher whether that is always the same one, so that a queue's name is enough
+     * @param ofPublisher whether the transaction belongs to one publisher, so that a queue's name needs no group
      */
     Transaction(
             ClientSession session,
@@ -86,7 +86,7 @@ public final class Transaction {
     /**
      * Acks a message of a {@link Receiver} with this transaction.
      *
-     * @throws IllegalStateException when there are 1,024 already
+     * @throws IllegalStateException if the transaction has 1,024 receipts already
      */
     public Transaction ack(Receipt receipt) {
         if (receipts.size() == SettleReceipts.MAX_RECEIPTS) {
@@ -98,11 +98,11 @@ public final class Transaction {
     }
 
     /**
-     * Acks a message of a {@link Consumer} with this transaction. Do not settle it yourself until the commit has
-     * failed.
+     * Acks a message of a {@link Consumer} with this transaction. Do not settle the message yourself unless the commit
+     * has failed.
      *
      * @throws IllegalArgumentException if the consumer has {@code autoAck}, or belongs to another client
-     * @throws IllegalStateException when there are 1,024 deliveries or batches already
+     * @throws IllegalStateException if the transaction has 1,024 deliveries or batches already
      */
     public Transaction ack(Delivery delivery) {
         return ack(delivery.asBatch());
@@ -126,8 +126,9 @@ public final class Transaction {
     /**
      * Publishes a message with this transaction.
      *
-     * @param queue {@code group/queue}; in a transaction of a {@link Publisher} also the name of a queue of its group
-     * @throws IllegalArgumentException for a wrong name or message, or when there is too much in the transaction
+     * @param queue {@code group/queue}; in a transaction of a {@link Publisher}, also the name of a queue of its group
+     * @throws IllegalArgumentException if the name or the message is invalid, or the transaction would have too many
+     *     messages or bytes
      */
     public Transaction publish(String queue, Message message) {
         int maxMessages = Math.min(Publish.MAX_SECTIONS, options.windowMessages());
@@ -153,13 +154,13 @@ public final class Transaction {
     }
 
     /**
-     * Does all of it, or nothing.
+     * Commits all acks and publishes of this transaction, or none of them.
      *
-     * <p>It fails with a {@link PublishRejectedException}. {@code CONFLICT} means that a message to ack is no longer
-     * yours, or was acked before: drop your results. The client then releases the transaction's deliveries. After any
-     * other code the messages to ack are still yours: give them back, or commit again.
+     * <p>The future fails with a {@link PublishRejectedException}. {@code CONFLICT} means that a message to ack is no
+     * longer yours, or was acked before: drop your results. The client then releases the transaction's deliveries.
+     * After any other code, the messages to ack are still yours: nack or release them, or commit again.
      *
-     * @return completes when everything is on disk on a majority
+     * @return a future that completes when the transaction is on disk on a majority of the replicas
      * @throws IllegalStateException if the transaction is empty
      */
     public CompletableFuture<Confirmation> commit() {
@@ -185,7 +186,8 @@ public final class Transaction {
         if (acked.isEmpty()) {
             return outcome;
         }
-        // A future of its own: the deliveries need the outcome also if the application cancels or times out.
+        // Return a separate future, because the deliveries need the outcome even if the application cancels its future
+        // or times out.
         CompletableFuture<Confirmation> told = new CompletableFuture<>();
         acked.forEach(batch -> batch.consumer().committing(batch, outcome));
         var unused = outcome.handle(

@@ -12,11 +12,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A {@link SluiceClient} for verticles, made by {@link VertxSluice#connectAsync}: no method blocks, and each future
- * completes on its caller's context.
+ * A {@link SluiceClient} for verticles, which {@link VertxSluice#connectAsync} creates. No method blocks, and each
+ * future completes on its caller's context.
  *
- * <p>Verticles may share a client. Undeploying one closes the publishers, consumers and addresses that it opened, and
- * the client if it connected it. Safe for any thread.
+ * <p>Verticles may share a client. Undeploying a verticle closes the publishers, consumers and addresses that it
+ * opened. It also closes the client, if that verticle connected it. Safe for any thread.
  */
 public final class VertxClient {
     private final Vertx vertx;
@@ -68,8 +68,8 @@ public final class VertxClient {
     /**
      * Opens a publisher for one queue.
      *
-     * @param queue {@code group/queue}; whether the queue exists in its group shows with the first message
-     * @param options {@code blockWhenFull} and {@code callbacksOnEventLoop} have no effect
+     * @param queue {@code group/queue}; the first write fails if the group has no such queue
+     * @param options the publisher's options; {@code blockWhenFull} and {@code callbacksOnEventLoop} have no effect
      * @param <T> the type of the bodies, see {@link VertxPublisher#write}
      */
     public <T> Future<VertxPublisher<T>> publisher(String queue, PublisherOptions options) {
@@ -126,8 +126,9 @@ public final class VertxClient {
     }
 
     /**
-     * Publishes what is sent to an address of the event bus. The reply to a request is the confirm, and a failure has
-     * the {@linkplain ErrorCode#wire() number} of its error code.
+     * Publishes the messages that are sent to an event bus address to a queue. The sender of a request receives the
+     * confirm as its reply. The failure code of a rejected request is the {@linkplain ErrorCode#wire() number} of the
+     * error code.
      */
     public Future<DurableAddress> addressToQueue(String address, String queue, AddressOptions options) {
         CallerContext caller = CallerContext.of(vertx);
@@ -137,7 +138,7 @@ public final class VertxClient {
                         publisher -> new AddressToQueue(caller.root(), loop, address, publisher).register(options));
         return caller.call(() -> {
             Objects.requireNonNull(address, "address");
-            // With the publishers, since a consumer's last handlers may still send to the address.
+            // It is closed with the publishers, because a consumer's last handlers may still send to the address.
             return streams.open(caller, OpenStreams.Kind.PUBLISHER, opening, DurableAddress::closer);
         });
     }
@@ -148,11 +149,13 @@ public final class VertxClient {
     }
 
     /**
-     * Sends the messages of a queue to an address of the event bus, as requests. A reply acks the message. After a
-     * failure or a timeout it has failed, and comes again. While the address has no handler, messages stay in the
-     * queue. Later messages overtake a failed one, except those of its key in a queue with {@code orderByKey}.
-     * If the message is a request itself, its sender gets the reply, or the failure if it has
-     * {@linkplain io.sluice.protocol.Interchange#OUTCOME_TO asked for that}.
+     * Sends the messages of a queue to an event bus address, as requests. A reply acks the message. After a failure or
+     * a timeout, the message has failed and is redelivered. While the address has no handler, messages stay in the
+     * queue. Later messages overtake a failed one, except those with the same message key in a queue with
+     * {@code orderByKey}.
+     *
+     * <p>If the message is a request itself, its sender receives the reply. The sender also receives a failure, if it
+     * has {@linkplain io.sluice.protocol.Interchange#OUTCOME_TO asked for failures}.
      */
     public Future<DurableAddress> queueToAddress(String queue, String address, AddressOptions options) {
         CallerContext caller = CallerContext.of(vertx);
@@ -210,7 +213,8 @@ public final class VertxClient {
     }
 
     /**
-     * The blocking client on the same connection, for transactions, pull receives and new keys. Not for event loops.
+     * Returns the blocking client on the same connection, for transactions, pull receives and rotated API keys. Do not
+     * call its blocking methods on an event loop.
      */
     public SluiceClient unwrap() {
         return client;

@@ -12,16 +12,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a queue as a {@link ReadStream}, over any number of connections.
+ * A {@link ReadStream} of the messages of a queue, which continues after reconnects.
  *
- * <p>A {@link #handler} settles each message itself. {@link #process} and the pipes settle it by the outcome of a
- * future. While the stream is paused or has no handler, the prefetched messages wait, and the server sends no more.
- * All handlers run on the context that opened the consumer, where each message has its own context locals.
- * Safe for any thread.
+ * <p>A {@link #handler} must settle each message. {@link #process} and the pipes settle each message by the outcome of
+ * a future. While the stream is paused or has no handler, the prefetched messages are buffered, and the server sends no
+ * more. All handlers run on the context that opened the consumer, where each message has its own context locals. Safe
+ * for any thread.
  */
 public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private static final long SETTLE_WAIT_MS = 5_000;
-    /** Stands for {@link #SETTLE_WAIT_MS}, in which a hold does not count. */
+    /** Selects the default wait: {@link #SETTLE_WAIT_MS}, not counting the time of a hold. */
     private static final long USUAL_WAIT = Long.MIN_VALUE;
 
     private final CallerContext owner;
@@ -46,8 +46,9 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * The handler must settle each message, now or later. With {@link ConsumerOptions#autoAck}, a message is acked when
-     * the handler returns. If the handler throws, the message has failed, and the context's exception handler is told.
+     * Sets the handler, which must settle each message, at once or later. With {@link ConsumerOptions#autoAck}, a
+     * message is acked when the handler returns. If the handler throws, the message has failed, and the exception goes
+     * to the context's exception handler.
      */
     @Override
     public VertxConsumer handler(@Nullable Handler<VertxDelivery> handler) {
@@ -70,11 +71,11 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * In place of a handler: acks each message when the future of its work succeeds. If that fails, the message has
-     * failed, and the context's exception handler is told. In a queue with order by key, the messages of one key are
-     * processed one after the other.
+     * Processes each message with an asynchronous function, in place of a handler. A message is acked when its future
+     * succeeds. If the future fails, the message has failed, and the failure goes to the context's exception handler.
+     * In a queue with order by key, the messages of one message key are processed one after the other.
      *
-     * @param concurrency most messages whose futures are not complete; the prefetch bounds it too
+     * @param concurrency the maximum number of messages whose futures are incomplete; the prefetch also limits it
      */
     public VertxConsumer process(int concurrency, Function<VertxDelivery, Future<?>> work) {
         if (concurrency < 1) {
@@ -106,8 +107,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * Told why the consumer has ended, for example because its queue was deleted. A lost connection is no failure.
-     * Without this handler, the context's exception handler is told.
+     * Sets the handler for the failure that ends the consumer, for example the deletion of its queue. A lost connection
+     * is not a failure. Without this handler, the failure goes to the context's exception handler.
      */
     @Override
     public synchronized VertxConsumer exceptionHandler(@Nullable Handler<Throwable> handler) {
@@ -119,7 +120,10 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         return this;
     }
 
-    /** Called when the consumer has ended: after {@link #close}, or after the exception handler. */
+    /**
+     * Sets the handler that is called when the consumer has ended: after {@link #close}, or after the exception
+     * handler.
+     */
     @Override
     public synchronized VertxConsumer endHandler(@Nullable Handler<Void> handler) {
         endHandler = handler;
@@ -139,14 +143,14 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         endHandler(endHandler);
     }
 
-    /** A pipe that settles messages as {@link #pipeTo(WriteStream, Function)} does. */
+    /** Returns a pipe that settles messages as {@link #pipeTo(WriteStream, Function)} does. */
     @Override
     public Pipe<VertxDelivery> pipe() {
         piped = true;
         return new SettlingPipe(this, ReadStream.super.pipe());
     }
 
-    /** As {@link #pipeTo(WriteStream, Function)}, with the messages as they are. */
+    /** As {@link #pipeTo(WriteStream, Function)}, without converting the messages. */
     @Override
     public Future<Void> pipeTo(WriteStream<VertxDelivery> destination) {
         return pipe().to(destination);
@@ -164,8 +168,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * How long {@link #close()} and undeploying wait for the messages in hand. By default they wait for 5 s, and up
-     * to 50 s while the server holds a publish of this client back.
+     * Sets how long {@link #close()} and an undeployment wait for the handler to settle its messages. By default they
+     * wait for 5 s, or up to 50 s while the server delays a publish of this client.
      */
     public VertxConsumer setCloseWaitMs(long waitMs) {
         if (waitMs < 0) {
@@ -181,10 +185,10 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     }
 
     /**
-     * Takes no further message, waits until the handler has settled those that it got, and unsubscribes. All other
-     * messages return to the queue, without a failure.
+     * Stops deliveries, waits until the handler has settled the messages that it has received, and unsubscribes. All
+     * other messages return to the queue, which does not count as a failure.
      *
-     * @return fails if the connection is lost, and acks could not be sent within another 8 s
+     * @return a future that fails if the connection is lost, and the acks could not be sent within another 8 s
      */
     public Future<Void> close(long waitMs) {
         return CallerContext.of(owner.context().owner()).call(() -> closing(waitMs));
@@ -195,11 +199,11 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
             return CompletableFuture.completedFuture(null);
         }
         var unused = drain(waitMs).thenCompose(waited -> flow.consumer().beginClose());
-        // The end handlers are two tasks away.
+        // Complete only after the end handlers, which run two tasks later on the owner's context.
         return ended.thenCompose(done -> owner.passed());
     }
 
-    /** Takes no further message, and waits for those in hand. Never fails. */
+    /** Stops deliveries, and waits until the handler's messages are settled. Never fails. */
     private CompletableFuture<Void> drain(long waitMs) {
         Consumer consumer = flow.consumer();
         var settled = flow.stop()

@@ -12,10 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that a {@link VertxConsumer} has until it is settled: acked, or given back. The first decision counts.
+ * A message that was delivered to a {@link VertxConsumer}. It stays unacked until the application settles it with an
+ * ack, a nack or a release. Only the first settlement takes effect.
  *
- * <p>The future of a decision completes when the server has applied it, and fails as {@link Delivery#ackConfirmed}
- * does. Safe for any thread.
+ * <p>The future of a settlement completes when the server has applied it, and fails as that of
+ * {@link Delivery#ackConfirmed} does. Safe for any thread.
  */
 public final class VertxDelivery implements VertxMessage {
     private final CallerContext context;
@@ -77,12 +78,12 @@ public final class VertxDelivery implements VertxMessage {
         return delivery.deadLetter();
     }
 
-    /** The message is done. */
+    /** Acks the message, which marks it as processed. */
     public Future<Void> ack() {
         return settle("acked", Delivery::ack);
     }
 
-    /** The message has failed, and comes again after the queue's back-off. */
+    /** Reports that the message has failed. It is redelivered after the queue's back-off. */
     public Future<Void> nack() {
         return settle("nacked", Delivery::nack);
     }
@@ -92,24 +93,24 @@ public final class VertxDelivery implements VertxMessage {
         return settle("nacked", each -> each.nack(requeue, delayMs));
     }
 
-    /** The message was not processed, and returns to the queue at once. That is no failure. */
+    /** Returns the message unprocessed to the queue, at once. This does not count as a failure. */
     public Future<Void> release() {
         return settle("released", Delivery::release);
     }
 
     /**
-     * Answers a request, at most once. This does not ack it.
+     * Sends a reply to this request. The reply is delivered at most once. This does not ack the request.
      *
-     * @param body as for {@link VertxPublisher#write}; a {@link ReplyException} fails the request for a sender
-     *     that {@linkplain Interchange#OUTCOME_TO understands failures}, and another sender gets nothing
-     * @return completes when the client has taken the reply; fails if this message is no request
+     * @param body as for {@link VertxPublisher#write}. A {@link ReplyException} fails the request, if its sender
+     *     {@linkplain Interchange#OUTCOME_TO has asked for failures}; another sender receives nothing
+     * @return a future that completes when the client has accepted the reply, or fails if this message is not a request
      */
     public Future<Void> reply(Object body) {
         return CallerContext.of(vertx).call(() -> {
             if (!(body instanceof ReplyException failure)) {
                 delivery.reply(VertxBodies.encode(body));
             } else if (Interchange.wantsOutcome(headers()) || !headers().containsKey(Interchange.REPLY_TO)) {
-                // For what is no request, this throws.
+                // This throws if the message is not a request.
                 delivery.reply(VertxFailures.encode(failure));
             }
             return CompletableFuture.<Void>completedFuture(null);
@@ -130,7 +131,7 @@ public final class VertxDelivery implements VertxMessage {
         });
     }
 
-    /** Settles it by the outcome of its work, unless the application has done so. */
+    /** Settles the message by the outcome of its work, unless the application has settled it. */
     void finish(boolean succeeded) {
         if (succeeded) {
             decide("acked", Delivery::ack);
@@ -154,19 +155,19 @@ public final class VertxDelivery implements VertxMessage {
         }
     }
 
-    /** @param runner gets the task that gives the message back, and runs it at once */
+    /** @param runner receives the task that nacks or releases the message, and must run it at once */
     synchronized void onReturn(java.util.function.Consumer<Runnable> runner) {
         onReturn = runner;
     }
 
-    /** Whether it went back with an earlier message of its key. */
+    /** Returns whether the server has requeued this message together with an earlier message of its message key. */
     boolean wentBack() {
         return flow.consumer().returnedKeys().include(delivery);
     }
 
     /**
-     * Releases a message that the application never saw, and that the server may have taken back already. Unlike {@link
-     * #release}, this says nothing of later deliveries of its key.
+     * Releases a message that the application never saw, and that the server may have requeued already. Unlike
+     * {@link #release}, this does not mark the later deliveries of its message key as requeued.
      */
     synchronized void letGo() {
         decision = "released";
@@ -174,7 +175,7 @@ public final class VertxDelivery implements VertxMessage {
         flow.settled(delivery);
     }
 
-    /** The consumer's context, with the locals of this message. */
+    /** Returns the consumer's context, with the locals of this message. */
     CallerContext context() {
         return context;
     }

@@ -18,11 +18,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue as a {@link WriteStream}. The future of a write is the confirm: the message is on disk on a majority.
+ * A {@link WriteStream} that publishes to one queue. The future of a write completes with the confirm, when the message
+ * is on disk on a majority of its replicas.
  *
- * <p>It has the guarantees of a {@link Publisher}, and never blocks. The write queue holds the messages without an
- * outcome. A writer may ignore {@link #writeQueueFull} until 64 MiB wait behind the publisher's window; further writes
- * fail with {@code THROTTLED}. Each handler runs on the context that set it. Safe for any thread.
+ * <p>This class has the guarantees of a {@link Publisher}, and never blocks. Its write queue contains the messages
+ * without an outcome. A writer may ignore {@link #writeQueueFull} until 64 MiB are buffered in addition to the
+ * publisher's window. Further writes fail with {@code THROTTLED}. Each handler runs on the context that set it. Safe
+ * for any thread.
  *
  * @param <T> the type of the bodies, see {@link #write}
  */
@@ -34,7 +36,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     private final String queue;
     private final WriteQueue writes;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** Failed writes whose futures are not complete yet, so that their writers cannot know. Its own lock. */
+    /** The failed writes whose futures have not yet reported the failure on the writer's context. Guarded by itself. */
     private final IdentityHashMap<CompletableFuture<Confirmation>, Throwable> untold = new IdentityHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -66,7 +68,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
                 .mapEmpty();
     }
 
-    /** As {@link #write}, for a message with a key, headers or a delay; see {@link VertxSluice#message}. */
+    /** As {@link #write}, for a message with a message key, headers or a delay. See {@link VertxSluice#message}. */
     public Future<Confirmation> publish(Message message) {
         return confirmed(() -> message);
     }
@@ -97,7 +99,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
 
     private Future<Confirmation> confirmed(Supplier<Message> message, @Nullable Deferral deferral) {
         CompletableFuture<Confirmation> outcome = new CompletableFuture<>();
-        // Before the write is queued, so that futures complete in the order of the outcomes.
+        // Create the future before the write is queued, so that futures complete in the order of the outcomes.
         Future<Confirmation> future = CallerContext.of(vertx).call(() -> outcome);
         future.onFailure(told -> {
             synchronized (untold) {
@@ -146,7 +148,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         });
     }
 
-    /** @param maxSize messages without an outcome at which the queue is full; by default the publisher's window */
+    /** Sets how many messages without an outcome make the write queue full. The default is the publisher's window. */
     @Override
     public VertxPublisher<T> setWriteQueueMaxSize(int maxSize) {
         if (maxSize < 1) {
@@ -156,7 +158,10 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         return this;
     }
 
-    /** True from when the limit or the bytes of the window are reached, until half of them have their outcomes. */
+    /**
+     * Returns whether the write queue is full. It becomes full when it reaches its maximum size or the bytes of the
+     * window, and stays full until it has drained to half of both.
+     */
     @Override
     public boolean writeQueueFull() {
         synchronized (writes) {
@@ -184,7 +189,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         }
     }
 
-    /** Told of each write that fails, as its future is. */
+    /** Sets a handler that receives the failure of each write, in addition to the write's future. */
     @Override
     public VertxPublisher<T> exceptionHandler(@Nullable Handler<Throwable> handler) {
         exceptionHandler = bind(handler);
@@ -202,14 +207,14 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     }
 
     /**
-     * Takes no further message, and waits for the outcomes of the others, as {@link Publisher#close} does.
+     * Rejects further messages, and waits for the outcomes of the earlier ones, as {@link Publisher#close} does.
      *
-     * @return fails if a write fails whose future was not complete at this call. So a pipe succeeds only if all
-     *     was stored.
+     * @return a future that fails if a write fails whose future was incomplete at this call. So a pipe succeeds only if
+     *     all its messages were stored
      */
     public Future<Void> close() {
         return CallerContext.of(vertx).call(() -> {
-            // First, so that each failure is either a late one or among the untold.
+            // Close first, so that each failure is either the write queue's late failure or in the map below.
             CompletableFuture<Void> closed = closing();
             synchronized (untold) {
                 return untold.values().stream()
@@ -226,7 +231,7 @@ public final class VertxPublisher<T> implements WriteStream<T> {
                     .beginCloseWait()
                     .limit(writes.close())
                     .exceptionally(late -> null)
-                    // It does not wait on the event loop, and ends in a task of its own.
+                    // On the event loop, Publisher.close does not wait, and finishes in a later task.
                     .thenRun(() -> loop.run(publisher::close))
                     .thenCompose(begun -> loop.passed())
                     .thenCompose(closed -> loop.passed())

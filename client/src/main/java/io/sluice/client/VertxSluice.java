@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
-/** Connects on the application's own Vert.x 5, which stays open when the client is closed. */
+/** Creates clients that run on the application's own Vert.x 5 instance. Closing such a client leaves Vert.x open. */
 public final class VertxSluice {
     private VertxSluice() {}
 
@@ -21,11 +21,12 @@ public final class VertxSluice {
     }
 
     /**
-     * Connects without blocking. The client is closed when the calling verticle is undeployed, or else with Vert.x,
-     * after its verticles have stopped or have had 10 s for that. Its consumers end before they stop.
-     * The options' listener is called on the caller's context.
+     * Connects without blocking. The client is closed when the calling verticle is undeployed. If the caller is not a
+     * verticle, the client is closed with Vert.x, after the verticles have stopped or have had 10 s to stop. In that
+     * case the client's consumers end before the verticles stop. The options' listener is called on the caller's
+     * context.
      *
-     * @return fails as {@link SluiceClient#connect} does
+     * @return a future that fails as {@link SluiceClient#connect} does
      */
     public static Future<VertxClient> connectAsync(Vertx vertx, ClientOptions options) {
         try {
@@ -60,7 +61,7 @@ public final class VertxSluice {
     }
 
     /**
-     * A message with this body and its content type, to which a key, headers or a delay can be added.
+     * Returns a message with this body and its content type, to which a message key, headers or a delay can be added.
      *
      * @param body as for {@link VertxPublisher#write}
      * @throws IllegalArgumentException for a body of another type

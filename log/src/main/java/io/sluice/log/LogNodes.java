@@ -15,35 +15,45 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Starts the replicated logs of a node. */
+/** The entry point of this module. It starts the replicated logs of a node, and opens logs for offline work. */
 public final class LogNodes {
     private LogNodes() {}
 
-    /** Begins a log without a node. @param folders one for each replica: a node's data folder, then the log's name */
+    /**
+     * Creates a new log while no node runs.
+     *
+     * @param directories one for each replica: a node's data directory, followed by the log's name
+     */
     public static LogSeed seed(List<Path> folders, LogMembers members, int segmentBytes) throws IOException {
         return new SeededLog(folders, members, segmentBytes);
     }
 
     /**
-     * Binds the RPC endpoint and takes the data folder. Blocks: never call it on an event loop.
+     * Binds the Raft port and locks the data directory. Blocks, so it must not be called on an event loop.
      *
-     * @throws IOException when the folder is in use or the port cannot be bound
+     * @throws IOException if the directory is in use or the port cannot be bound
      */
     public static LogNode start(LogNodeOptions options, Meters meters, FatalLogError fatal) throws IOException {
         return RaftLogNode.start(options, meters, fatal);
     }
 
-    /** On a full disk, gives up spare files or held space. Call it with the data folder locked, before any write. */
+    /**
+     * Frees some space if the disk is full, so that the node can start. Call it with the data directory locked, before
+     * any write.
+     */
     public static void makeRoomToStart(Path dataFolder) {
         StartupSpace.make(dataFolder);
     }
 
-    /** Takes over a scratch folder that has the files of a {@link io.sluice.log.api.LogBackup.Image}. */
+    /**
+     * Opens a scratch directory that contains the files of a {@link io.sluice.log.api.LogBackup.Image}. The files are
+     * modified.
+     */
     public static OfflineLog openImage(Path folder, long snapshotIndex, long lastIndex, long term) throws IOException {
         return WorkingLog.ofImage(folder, snapshotIndex, lastIndex, term);
     }
 
-    /** Copies a stopped replica into an empty scratch folder. All its entries count, committed or not. */
+    /** Copies a stopped replica into an empty scratch directory. All its entries are treated as committed. */
     public static OfflineLog copyReplica(Path replica, Path scratch) throws IOException {
         return WorkingLog.ofReplica(replica, scratch);
     }

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Checks a data folder, or a copy of one, every record by its CRC; changes nothing. */
+/** Checks the CRC of every record in a data directory, or in a copy of one. It changes no file. */
 public final class LogVerifier {
 
     private LogVerifier() {}
 
     /**
-     * Checks every log found in the folder.
+     * Checks every log in the directory, and returns a report for each.
      *
-     * @throws IOException when the folder cannot be read or holds no log
+     * @throws IOException if the directory cannot be read or contains no log
      */
     public static List<LogReport> verify(Path dataDir) throws IOException {
         List<LogReport> reports = new ArrayList<>();

@@ -17,7 +17,7 @@ public final class LocalCluster implements AutoCloseable {
     public static final String NODE_ID = io.sluice.local.LocalCluster.NODE_ID;
 
     private final io.sluice.local.LocalCluster current;
-    /** A node is the same object each time that it is asked for. */
+    /** The wrapper of each node, so that repeated calls return the same object. */
     private final Map<io.sluice.local.LocalNode, LocalNode> wrappers = new ConcurrentHashMap<>();
 
     private LocalCluster(io.sluice.local.LocalCluster current) {

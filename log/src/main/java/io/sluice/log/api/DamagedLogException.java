@@ -2,7 +2,7 @@ package io.sluice.log.api;
 
 import java.io.IOException;
 
-/** Bytes that were once forced to disk are not there as written; names file and offset. */
+/** Reports that bytes which were fsynced are now missing or corrupt. It names the file and the offset. */
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -1,8 +1,8 @@
 package io.sluice.log.api;
 
 /**
- * Told once when the log can no longer keep its promises (a failed write or force, damage found, a bug in apply); the
- * node must end.
+ * Is called once when a log cannot continue safely: a write or fsync has failed, damage was found, or the state machine
+ * has thrown. The node must then exit.
  */
 @FunctionalInterface
 public interface FatalLogError {

@@ -9,13 +9,16 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 
-/** Says in an operator's words why a TLS handshake failed. */
+/** Recognizes failed TLS handshakes between nodes, and describes their cause for an operator. */
 public final class HandshakeFailure {
     public static final String CROWDED = "too many connections have not finished their handshake";
 
     private HandshakeFailure() {}
 
-    /** A connection that closes during its handshake is none: the other node may be stopping. */
+    /**
+     * Returns whether the failure is a failed TLS handshake. A connection that closes during its handshake does not
+     * count, because the other node may be stopping.
+     */
     public static boolean isOne(Throwable failure) {
         boolean tls = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -46,7 +49,7 @@ public final class HandshakeFailure {
         if (root instanceof NotSslRecordException) {
             return "it doesn't speak TLS; do all nodes have cluster.tls?";
         }
-        // The JDK has one type for all that follows, so its text picks the hint.
+        // The JDK uses one exception type for all remaining causes, so the message selects the hint.
         String message = String.valueOf(root.getMessage());
         if (message.contains("Empty client certificate chain") || message.contains("Empty server certificate chain")) {
             return "it showed no certificate of our CA (cluster.tls.ca)";

@@ -5,10 +5,11 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sets aside the files of a running log for a backup, at its leader. Safe for any thread.
+ * Preserves the files of a running log for a backup, on the log's leader. Safe for any thread.
  *
  * <p>The steps are {@link #prepare}, {@link #pause}, {@link #resume} and {@link #keep}. If several logs are paused at
- * the same time, their images fit together. A step throws {@link IOException} if the image would not be valid.
+ * the same time, their images are consistent with each other. A step throws {@link IOException} if the image would not
+ * be valid.
  */
 public interface LogBackup {
     /**
@@ -22,19 +23,25 @@ public interface LogBackup {
     /** Tries to take a snapshot, so that the image has few dead entries. */
     CompletionStage<Void> prepare();
 
-    /** Fixes the end of the image at the last committed entry. Nothing is applied for a second at most. May block. */
+    /**
+     * Pauses the applying of entries for at most a second, and sets the end of the image to the last committed entry.
+     * May block.
+     */
     void pause() throws IOException;
 
-    /** Does not block. */
+    /** Ends the pause, and throws if it has timed out. Does not block. */
     void resume() throws IOException;
 
-    /** Links the files, in place of those of an earlier image. Blocks. */
+    /** Creates hard links to the image's files, replacing those of an earlier image. Blocks. */
     Image keep() throws IOException;
 
     /** Checks every record of a file, and returns its SHA-256 in hexadecimal. Blocks. */
     String checksum(String file) throws IOException;
 
-    /** Blocks, also to keep to {@code log.snapshotBytesPerSecond}. Empty at the end of the file. */
+    /**
+     * Reads a part of a file, or returns an empty array at its end. Blocks, also to stay within
+     * {@code log.snapshotBytesPerSecond}.
+     */
     byte[] read(String file, long offsetBytes, int maxBytes) throws IOException;
 
     /** Deletes the links. Blocks. */

@@ -7,14 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time that is written into the entries of a log: the cluster's, or later where the last entry says so.
+ * Supplies the timestamps of a log's entries. This is the cluster's time, unless an applied entry has a later time.
  *
- * <p>An entry can be ahead of the cluster's time when all nodes were restarted after their clocks had been wrong. Then
- * time continues from that entry, 5 % slower until the cluster's time has caught up. It never stops. Every replica
- * follows the entries that it applies, so the next leader continues where the last one was.
+ * <p>An entry can be ahead of the cluster's time if all nodes were restarted after their clocks had been wrong. Time
+ * then continues from that entry, 5 % slower, until the cluster's time has caught up. It never stops. Every replica
+ * follows the entries that it applies, so a new leader continues from the time of the previous leader.
  *
- * <p><em>Invariants:</em> never goes back, and never behind an entry that was applied here. Safe for any thread;
- * entries are applied by one.
+ * <p><em>Invariants:</em> the time never decreases, and is never behind an entry that this replica has applied. Safe
+ * for any thread, but only one thread may apply entries.
  */
 public final class LogClock implements LongSupplier {
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
@@ -28,8 +28,8 @@ public final class LogClock implements LongSupplier {
     private boolean hasLed;
 
     /**
-     * The time of an entry that was ahead of this clock, and when it was applied. It advances by the steady clock: a
-     * step of the cluster's time must use up the lead, and not carry the log beyond the true time.
+     * The time of an entry that was ahead of this clock, and when it was applied. It advances by the monotonic clock,
+     * so that a step of the cluster's time reduces the lead instead of moving the log beyond the true time.
      */
     private record Lead(long entryMs, long atNs) {
         long timeMs(long nowNs) {
@@ -39,9 +39,9 @@ public final class LogClock implements LongSupplier {
     }
 
     /**
-     * @param log its name
-     * @param clusterMs the cluster's time, which may step forward but never goes back; 0 while it is not known
-     * @param steadyNs a clock that never jumps
+     * @param log the name of the log
+     * @param clusterMs the cluster's time, which may step forward but never goes back; 0 while it is unknown
+     * @param steadyNs a monotonic clock
      */
     public LogClock(String log, LongSupplier clusterMs, LongSupplier steadyNs) {
         this.log = log;
@@ -56,7 +56,7 @@ public final class LogClock implements LongSupplier {
         return last == null ? nowMs : Math.max(nowMs, last.timeMs(steadyNs.getAsLong()));
     }
 
-    /** An entry of this time was applied, or a snapshot restored. */
+    /** Records the time of an applied entry or a restored snapshot. */
     public void applied(long entryMs) {
         long nowMs = getAsLong();
         if (nowMs > 0 && entryMs > nowMs) {
@@ -64,7 +64,12 @@ public final class LogClock implements LongSupplier {
         }
     }
 
-    /** This replica leads; its last entry is of this time, 0 if it has none. */
+    /**
+     * Logs a warning if this replica leads for the first time, and its last entry's time differs from the cluster's
+     * time by an hour or more.
+     *
+     * @param lastEntryMs the time of the last entry, or 0 if there is none
+     */
     public void leading(long lastEntryMs) {
         long stepMs = clusterMs.getAsLong() - lastEntryMs;
         if (!hasLed && lastEntryMs > 0 && Math.abs(stepMs) >= NOTABLE_MS) {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Who holds a log now, as its leader knows. Immutable.
+ * The current replicas of a log, as its leader reports them. Immutable.
  *
- * @param voters whose majority commits
- * @param learners that follow without a vote
+ * @param voters the replicas of which a majority commits an entry
+ * @param learners the replicas that follow without a vote
  */
 public record LogConfiguration(List<LogMember> voters, List<LogMember> learners) {
     public LogConfiguration {
@@ -15,7 +15,7 @@ public record LogConfiguration(List<LogMember> voters, List<LogMember> learners)
         learners = List.copyOf(learners);
     }
 
-    /** The newest incarnation under which that node is a member; 0 when it is none. */
+    /** Returns the newest incarnation under which the node is a member, or 0 if it is not a member. */
     public int newestIncarnation(String node) {
         return Stream.concat(voters.stream(), learners.stream())
                 .filter(member -> member.node().equals(node))

@@ -5,26 +5,29 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What the judgement of a node's health needs of its logs. Safe for any thread. Only {@link #probeDisk} waits for the
- * disk, and nothing waits for consensus or a machine.
+ * The measurements and actions that a node's health check needs from its logs. Safe for any thread. Only
+ * {@link #probeDisk} waits for the disk, and no method waits for Raft or a state machine.
  */
 public interface LogHealth {
-    /** Age of the oldest disk operation under way, 0 if there is none. */
+    /** Returns the age of the oldest running disk operation, or 0 if there is none. */
     long diskWaitMs();
 
-    /** Age of the oldest call of a machine under way, 0 if there is none. Loading a snapshot does not count. */
+    /** Returns the age of the oldest running call of a state machine, or 0. Loading a snapshot does not count. */
     long applyWaitMs();
 
-    /** Writes, forces and reads a small file. */
+    /** Writes, fsyncs and reads a small file, so that a slow disk shows in {@link #diskWaitMs}. */
     void probeDisk();
 
-    /** Empty if none is known, or the log is not open here. */
+    /** Returns the id of the log's leader. It is empty if the leader is unknown, or the log is not open here. */
     String leader(String log);
 
-    /** From now on exactly these logs send no entries, heartbeats or requests for votes, so other replicas elect. */
+    /**
+     * Mutes exactly these logs. A muted replica sends no entries, heartbeats or requests for votes, so the other
+     * replicas elect a new leader.
+     */
     void mute(Set<String> logs);
 
-    /** Sends vitals to a node's Raft port. They may get lost. */
+    /** Sends vitals to a node's Raft port, without a guarantee of delivery. */
     void tell(String node, Vitals vitals);
 
     /** @param listener gets the vitals of other nodes, and must not block */

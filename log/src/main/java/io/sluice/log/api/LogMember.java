@@ -1,11 +1,11 @@
 package io.sluice.log.api;
 
 /**
- * One replica of a log, as consensus knows it.
+ * The identity of one replica in its Raft group.
  *
- * @param node id of the node that holds it
- * @param incarnation 1 for a replica that was there when the log was formed; one that lost what it had comes back under
- *     a higher number
+ * @param node the id of the replica's node
+ * @param incarnation 1 for a replica that took part in forming the log; a replica that joins later, or has lost its
+ *     data, has a higher number
  */
 public record LogMember(String node, int incarnation) {
     @Override

@@ -3,10 +3,10 @@ package io.sluice.log.api;
 import java.util.List;
 
 /**
- * Who holds a log when it is formed, by node id. Immutable.
+ * The ids of the nodes that have a replica of a log when it is formed. Immutable.
  *
- * @param voters whose majority commits
- * @param learners that follow without a vote
+ * @param voters the nodes of which a majority commits an entry
+ * @param learners the nodes that follow without a vote
  */
 public record LogMembers(List<String> voters, List<String> learners) {
     public LogMembers {

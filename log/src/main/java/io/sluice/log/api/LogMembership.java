@@ -4,52 +4,53 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Who holds a log, and changes to it. Safe for any thread.
+ * Reads and changes the members of a log's Raft group. Safe for any thread.
  *
- * <p>Every change is for the leader only, one at a time and bounded in time; it fails with {@link MembershipException}.
- * Asking for what is so already is no failure.
+ * <p>Only the leader can make a change. Changes run one at a time, have a timeout, and fail with
+ * {@link MembershipException}. A change that is already in effect succeeds.
  */
 public interface LogMembership {
-    /** The identity under which this node's replica takes part. */
+    /** Returns the identity of this node's replica. */
     LogMember self();
 
-    /** Who holds the log; fails where it is not led, and while a change is under way. */
+    /** Returns the effective members. Fails if this replica does not lead, or while a change is in progress. */
     CompletionStage<LogConfiguration> configuration();
 
     /**
-     * The newest configuration, which need not be in force alone yet. It may wait for a lock of consensus: not on an
-     * event loop.
+     * Returns the newest configuration. During a change, the previous configuration still applies too. This method may
+     * wait for JRaft's lock, so it must not be called on an event loop.
      *
-     * @throws MembershipException where the log is not led
+     * @throws MembershipException if this replica does not lead
      */
     LogConfiguration newest();
 
     /**
-     * Nodes whose voters have answered the leader lately; empty where this node does not lead. Not on an event loop.
+     * Returns the nodes whose voters have recently responded to the leader, or an empty list if this node does not
+     * lead. Must not be called on an event loop.
      */
     List<String> answering();
 
-    /** Lets a replica follow without a vote. */
+    /** Adds a replica that follows without a vote. */
     CompletionStage<Void> addLearner(LogMember learner);
 
     /**
-     * Gives a learner a vote, in the place of any older incarnation of its node. Until the learner has caught up, this
-     * changes nothing and fails with {@code NOT_CAUGHT_UP}: ask again.
+     * Makes a learner a voter, replacing any older incarnation of its node. Until the learner has caught up, this
+     * changes nothing and fails with {@code NOT_CAUGHT_UP}. The caller should then retry.
      */
     CompletionStage<Void> promote(LogMember member);
 
-    /** Takes all replicas of a node out of the group; refused when too few of the remaining voters answer. */
+    /** Removes all replicas of a node from the group. Fails if no majority of the remaining voters responds. */
     CompletionStage<Void> remove(String node);
 
     /**
-     * Starts to hand the leadership to that node's replica; when that one does not take over within an election
-     * timeout, this one leads on.
+     * Starts to transfer the leadership to the node's replica. If that replica does not take over within an election
+     * timeout, this replica remains the leader.
      */
     CompletionStage<Void> transferLeadership(String node);
 
     /**
-     * Nodes that may join although the group does not know them yet, those with a vote and those without; replaces what
-     * was said before.
+     * Sets the nodes that may join as voters or learners although they are not members yet. Replaces the nodes of an
+     * earlier call.
      */
     void expect(LogMembers nodes);
 }

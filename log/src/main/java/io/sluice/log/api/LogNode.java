@@ -6,40 +6,41 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated logs of one node, over one RPC endpoint. Made by {@code LogNodes.start}. */
+/** The replicated logs of one node, which share one Raft port. Created by {@code LogNodes.start}. */
 public interface LogNode extends AutoCloseable {
     /**
-     * Opens a log, recovers it, joins its Raft group and returns once its state is restored and everything locally
-     * known to be committed can be applied (it need not lead yet).
+     * Opens and recovers a log, and joins its Raft group. Returns once the state is restored, and all entries that are
+     * locally known to be committed can be applied. The log need not have a leader yet.
      *
-     * @param name {@code control} or {@code shard-<n>}; also its folder
-     * @throws IOException with a message that names file and offset for damage, or the cause for anything else
+     * @param name {@code control} or {@code shard-<n>}, which is also the name of the log's directory
+     * @throws IOException with a message that names the file and offset of damage, or else the cause
      */
     ReplicatedLog open(String name, LogStateMachine machine) throws IOException;
 
     /**
-     * As {@link #open(String, LogStateMachine)}, where not every peer has a vote, or a replica at all.
+     * As {@link #open(String, LogStateMachine)}, for a log in which some peers have no vote, or no replica.
      *
-     * <p>A replica without a vote file and log waits here until it is certain that no node has this log yet and all
-     * voters are there to form it. When the log is there already and this node has lost its replica, it is refused
-     * unless {@link LogNodeOptions#replace}; a node that {@code members} does not name as a voter joins without a vote.
+     * <p>If this node has neither a vote file nor entries, this method waits until it is certain that no node has the
+     * log yet, and that all voters are present to form it. If the log exists and this node has lost its replica, the
+     * node is refused unless {@link LogNodeOptions#replace} is set. A node that {@code members} does not name as a
+     * voter joins without a vote.
      *
-     * @param members of the group when it is formed; once it has a log, what stands there counts
-     * @throws IOException also when this node's replica has lost its vote or log
+     * @param members the members with which a new group is formed; an existing log uses the members in its entries
+     * @throws IOException also if this node's replica has lost its vote file or its entries
      */
     default ReplicatedLog open(String name, LogMembers members, LogStateMachine machine) throws IOException {
         return open(name, machine);
     }
 
     /**
-     * Makes an empty replica that votes as soon as it is opened, without asking its peers. A replica that exists stays
-     * as it is.
+     * Creates an empty replica that votes as soon as it is opened, without asking its peers. An existing replica is not
+     * changed.
      *
-     * <p>The caller must be certain that this node never had a replica of the log that it has lost.
+     * <p>The caller must be certain that this node has never had, and lost, a replica of the log.
      */
     void create(String name) throws IOException;
 
-    /** The members of a log that is open here, or null. */
+    /** Returns the membership of a log, or null if the log is not open on this node. */
     default @Nullable LogMembership membership(String name) {
         return null;
     }
@@ -52,44 +53,45 @@ public interface LogNode extends AutoCloseable {
         return false;
     }
 
-    /** Null unless that log is open here. */
+    /** Returns the backup interface of a log, or null if the log is not open on this node. */
     default @Nullable LogBackup backup(String name) {
         return null;
     }
 
-    /** The voters of an open log as its own entries name them, also without a leader; empty where not known. */
+    /** Returns the voters that an open log's own entries name, even without a leader. Empty if they are unknown. */
     default List<String> voters(String name) {
         return List.of();
     }
 
-    /** Closes a log, if it is open here, and deletes what there is of it: others hold it now. */
+    /** Closes a log if it is open, and deletes its directory. Call it after the replica has moved to other nodes. */
     void drop(String name) throws IOException;
 
-    /** Where a node that {@link LogNodeOptions#peers} does not name, or names otherwise, is reached. */
+    /** Sets the Raft address of a node, which adds to or overrides {@link LogNodeOptions#peers}. */
     default void know(String node, String host, int raftPort) {}
 
     /**
-     * @param listener told, on any thread, when a log's leader says that this node is not among its members any more,
-     *     and why
+     * Sets a listener that is called, on any thread, when a log's leader reports that this node is no longer a member.
+     *
+     * @param listener receives the name of the log and the reason
      */
     default void onRemoved(BiConsumer<String, String> listener) {}
 
-    /** Only logs on a real disk have it. */
+    /** Returns the health interface. Only logs on a real disk support it. */
     default LogHealth health() {
         throw new UnsupportedOperationException("these logs are not watched");
     }
 
-    /** The open connections with other nodes, if they have TLS. */
+    /** Returns the open TLS connections with other nodes. */
     default List<TlsConnection> tlsConnections() {
         return List.of();
     }
 
-    /** The port its RPC server is bound to. */
+    /** Returns the port to which the Raft server is bound. */
     int port();
 
     /**
-     * Takes a snapshot of each open log that has more than a few entries to replay. Blocks for at most 2 s; a snapshot
-     * that is still being written when its log closes is given up.
+     * Takes a snapshot of each open log that has more than a few entries to replay. Blocks for at most 2 s. A snapshot
+     * that is still being written when its log closes is abandoned.
      */
     default void snapshotBeforeStop() {}
 

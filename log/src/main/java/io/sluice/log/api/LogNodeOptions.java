@@ -10,22 +10,21 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a node's logs need to start.
+ * The options with which a node's logs start.
  *
- * @param nodeId name of this node, letters, digits, {@code _}, {@code -} and {@code .}; its identity in every Raft
- *     group
- * @param clusterName checked on every message between nodes
+ * @param nodeId the node's identity in every Raft group: letters, digits, {@code _}, {@code -} and {@code .}
+ * @param clusterName the name of the cluster, which is checked on every message between nodes
  * @param secretIds see {@link PeerGreeting}; empty if only the name identifies the cluster
- * @param host address to bind to
- * @param raftPort 0 for any free port
- * @param dataFolder each log gets a folder of its name in it
- * @param settings sizes and bounds
- * @param peers all voters as {@code id=host:raftPort}, this node among them; empty for a group of one
- * @param server TLS and socket options of the listener; host and port are set from above
- * @param client TLS and socket options of connections to peers
- * @param replace a replica that this node no longer has, though its group knows it, comes back under a new incarnation
- *     instead of being refused
- * @param files the disk; another one only in tests
+ * @param host the address to bind to
+ * @param raftPort the port to bind to, or 0 for any free port
+ * @param dataFolder the data directory, which has one subdirectory for each log
+ * @param settings the sizes and limits of the logs
+ * @param peers all voters as {@code id=host:raftPort}, including this node; empty for a single node
+ * @param server the TLS and socket options of the listener; {@code host} and {@code raftPort} override its address
+ * @param client the TLS and socket options of connections to peers
+ * @param replace whether a replica that this node has lost rejoins its group under a new incarnation, instead of being
+ *     refused
+ * @param files the file system, which only tests replace
  */
 public record LogNodeOptions(
         String nodeId,
@@ -53,7 +52,7 @@ public record LogNodeOptions(
         peers = List.copyOf(peers);
     }
 
-    /** A node without TLS. */
+    /** Returns the options of a single node without TLS. */
     public static LogNodeOptions of(
             String nodeId, String clusterName, String host, int raftPort, Path dataFolder, LogSettings settings) {
         return new LogNodeOptions(
@@ -67,7 +66,7 @@ public record LogNodeOptions(
                 List.of(),
                 new NetServerOptions(),
                 new NetClientOptions(),
-                false,
+                /* replace= */ false,
                 FileLayer.configured());
     }
 
@@ -109,8 +108,8 @@ public record LogNodeOptions(
     }
 
     /**
-     * Mutual TLS; each certificate names its node as {@link NodeCertificate} says, which is checked on every connection
-     * and request.
+     * Enables mutual TLS. Each certificate names its node as {@link NodeCertificate} describes, and that name is
+     * checked on every connection and request.
      */
     public LogNodeOptions withTls(NetServerOptions serverTls, NetClientOptions clientTls) {
         return new LogNodeOptions(

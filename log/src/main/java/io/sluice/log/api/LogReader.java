@@ -6,16 +6,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads applied entries again, by index. Safe for any thread. */
 public interface LogReader {
-    /** The entry if it is still in the tail cache, else null. Never blocks. The view is read-only, position 0. */
+    /**
+     * Returns the entry if it is in the tail cache, or else null. Never blocks. The buffer is read-only, and its
+     * position is 0.
+     */
     @Nullable
     ByteBuffer cached(long index);
 
     /**
-     * The entry from the cache or the disk, its CRC32C checked. Blocks on disk: never call it on an event loop.
+     * Reads the entry from the cache or the disk, and checks its CRC32C. May block, so it must not be called on an
+     * event loop.
      *
-     * @return null when no such entry is held
-     * @throws IOException when it cannot be read; {@link DamagedLogException} when what was read is not what was
-     *     written
+     * @return the entry, or null if the log does not have it
+     * @throws IOException if the entry cannot be read; {@link DamagedLogException} if it is corrupt
      */
     @Nullable
     ByteBuffer read(long index) throws IOException;

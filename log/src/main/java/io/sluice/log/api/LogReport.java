@@ -3,17 +3,17 @@ package io.sluice.log.api;
 import java.util.List;
 
 /**
- * What an offline check found in one log's folder.
+ * The result of an offline check of one log's directory.
  *
- * @param name of the log
- * @param segments segment files
- * @param entries whole entries in them, those below the Raft range too
- * @param firstIndex of the Raft range
- * @param lastIndex of the Raft range
- * @param snapshotIndex of the newest snapshot, 0 if none
- * @param tornTailBytes bytes at the end that the next start will cut: a batch that was never confirmed
- * @param damage one line for each thing that was on disk once and is not as written, with file and offset; empty when
- *     the log is sound
+ * @param name the name of the log
+ * @param segments the number of segment files
+ * @param entries the number of intact entries in those files, including entries below the Raft range
+ * @param firstIndex the first index of the Raft range
+ * @param lastIndex the last index of the Raft range
+ * @param snapshotIndex the index of the newest snapshot, or 0 if there is none
+ * @param tornTailBytes the bytes at the end that the next start will truncate; they belong to a batch that was never
+ *     confirmed
+ * @param damage one line, with file and offset, for each piece of fsynced data that is missing or corrupt
  */
 public record LogReport(
         String name,

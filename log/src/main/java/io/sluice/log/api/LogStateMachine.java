@@ -5,24 +5,24 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * What a shard does with committed entries. Every method but {@link #mayLead}, {@link #plainBytes} and
- * {@link Capture#write} is called on the shard's apply thread.
+ * The state machine to which a log applies its committed entries. Every method but {@link #mayLead},
+ * {@link #plainBytes} and {@link Capture#write} is called on the shard's apply thread.
  *
- * <p>Obligations:
+ * <p>Obligations of an implementation:
  *
  * <ol>
- *   <li>{@link #apply} is deterministic in the state and the entry; it never throws for bad content, only for bugs
- *   (which end the node).
- *   <li>{@link #capture} returns quickly (a few milliseconds): it fixes what the snapshot will contain;
- *   {@link Capture#write} runs later on another thread while {@code apply} goes on.
+ *   <li>{@link #apply} depends only on the state and the entry. It never throws for bad content. It throws only for a
+ *       bug, which ends the node.
+ *   <li>{@link #capture} returns within a few milliseconds. It determines what the snapshot will contain.
+ *       {@link Capture#write} runs later on another thread, while {@code apply} continues.
  *   <li>{@link #restore} replaces the whole state.
- *   <li>{@link #livePins} never under-reports: an index it does not report may be recycled.
+ *   <li>{@link #livePins} reports every entry that is still needed. The log may recycle any other entry.
  * </ol>
  */
 public interface LogStateMachine {
     /**
-     * Called once, before any other method and on any thread. The reader has each entry that was applied or that a
-     * restored state refers to, as long as {@link #livePins} reports it.
+     * Passes the log's reader to the machine. Called once, before any other method and on any thread. The reader can
+     * read each entry that was applied or that a restored state refers to, as long as {@link #livePins} reports it.
      */
     default void readFrom(LogReader reader) {}
 
@@ -38,12 +38,17 @@ public interface LogStateMachine {
     }
 
     /**
-     * Everything committed before the election has been applied; effects may be performed from now on.
-     * {@link ReplicatedLog#isLeader} turns true before this call, but can be false for a while within the term.
+     * Called when this replica leads, and has applied all entries that were committed before its election. The machine
+     * may perform effects from now on. {@link ReplicatedLog#isLeader} becomes true before this call, but can be false
+     * for a while within the term.
      */
     void onLeading(long term);
 
-    /** This replica no longer leads; effects must not be performed. */
+    /**
+     * Called when this replica stops leading, or its leader changes. The machine must not perform effects.
+     *
+     * @param leader the id of the leader's node, or empty if it is unknown
+     */
     void onFollowing(String leader);
 
     /**
@@ -58,27 +63,27 @@ public interface LogStateMachine {
 
     void restore(Path directory) throws IOException;
 
-    /** Tells which entries the state still refers to. Called on the apply thread. */
+    /** Returns which entries the state still refers to. Called on the apply thread. */
     LivePins livePins();
 
-    /** A consistent picture of the state at one index, written later into an empty directory. */
+    /** A consistent view of the state at one index, which is later written into an empty directory. */
     interface Capture {
-        /** Asks the pace before it writes each part. */
+        /** Writes the state, and calls the throttle before it writes each part. */
         void write(Path directory, WritePace pace) throws IOException;
     }
 
-    /** Holds a writer back, so that a snapshot leaves the disk to others. */
+    /** Throttles the writer of a snapshot, so that the disk remains available for appends. */
     @FunctionalInterface
     interface WritePace {
-        /** Returns when so many bytes may be written. */
+        /** Blocks until the given number of bytes may be written. */
         void await(long bytes) throws IOException;
     }
 
-    /** Which log indexes the state refers to, and how densely. */
+    /** Reports which log indexes the state refers to, and how many of their bytes are live. */
     interface LivePins {
         /**
-         * Live message bytes whose entries lie in {@code [firstIndex, lastIndex]}; 0 means that nothing there is
-         * referred to. May over-report.
+         * Returns the bytes of the live messages in the entries {@code [firstIndex, lastIndex]}. The result may be too
+         * high. 0 means that the state refers to none of these entries.
          */
         long liveBytes(long firstIndex, long lastIndex);
 

@@ -1,16 +1,16 @@
 package io.sluice.log.api;
 
 /**
- * A log's figures at one moment.
+ * The statistics of a log at one moment.
  *
- * @param firstIndex first index still in the Raft range
- * @param lastIndex last index written
- * @param appliedIndex last index applied
- * @param snapshotIndex index of the newest snapshot, 0 if none
- * @param diskBytes bytes of its segment files, spare ones included
- * @param segmentCount segment files that hold entries
- * @param spareCount recycled files waiting for use
- * @param freeDiskBytes bytes the file system has left, and those of the spare files of all logs
+ * @param firstIndex the first index of the Raft range
+ * @param lastIndex the last index that was written
+ * @param appliedIndex the last index that was applied
+ * @param snapshotIndex the index of the newest snapshot, or 0 if there is none
+ * @param diskBytes the size of the log's segment files, including spare files
+ * @param segmentCount the number of segment files in use
+ * @param spareCount the number of spare files that are ready for reuse
+ * @param freeDiskBytes the free bytes of the file system, plus the size of the spare files of all logs
  */
 public record LogStatus(
         long firstIndex,

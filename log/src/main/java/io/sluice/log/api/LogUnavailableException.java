@@ -1,6 +1,9 @@
 package io.sluice.log.api;
 
-/** The append's outcome is unknown or it could not be taken now (leadership lost, overload, closing). */
+/**
+ * Reports that an append was not accepted or has an unknown outcome, because of a lost leadership, an overload or a
+ * close.
+ */
 public final class LogUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

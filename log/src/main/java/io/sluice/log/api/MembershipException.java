@@ -1,6 +1,6 @@
 package io.sluice.log.api;
 
-/** A change of a log's members was not made; the message says why, and what to do. */
+/** Reports that a change of a log's members has failed. The message gives the reason and the remedy. */
 public final class MembershipException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final Reason reason;
@@ -16,19 +16,19 @@ public final class MembershipException extends RuntimeException {
 
     /** Why a change was not made. */
     public enum Reason {
-        /** Another change or a transfer is under way, or the leader is too new: try again. */
+        /** Another change or a transfer is in progress, or the leader was just elected. The caller should retry. */
         BUSY,
-        /** This replica does not lead, or no longer. */
+        /** This replica is not the leader. */
         NOT_LEADER,
-        /** No such member. */
+        /** The log has no such member. */
         UNKNOWN,
-        /** Too far behind to vote. */
+        /** The learner is too far behind to become a voter. */
         NOT_CAUGHT_UP,
-        /** Too few of those that would remain answer. */
+        /** No majority of the remaining voters responds. */
         WOULD_LOSE_MAJORITY,
-        /** It was started and did not end in time: it may still happen. */
+        /** The change has started, but did not finish in time. It may still take effect. */
         TIMEOUT,
-        /** Consensus gave it up; the message is its own. */
+        /** JRaft has aborted the change. The message is JRaft's. */
         FAILED
     }
 }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a node looks up the names of other nodes, which may return under another address at any time.
+ * The DNS options with which a node resolves the names of other nodes, whose addresses may change at any time.
  *
- * <p>By default Vert.x keeps an answer for its whole TTL and reads the hosts file once. It applies {@code ndots} only
- * if it is given the search domains.
+ * <p>By default, Vert.x caches an address for its whole TTL and reads the hosts file once. It applies {@code ndots}
+ * only if it is given the search domains.
  */
 public final class NameResolution {
     /** The longest time for which an address is used without a new look-up. */
@@ -20,12 +20,12 @@ public final class NameResolution {
 
     private NameResolution() {}
 
-    /** Why a connection is closed whose address the node's name no longer has. */
+    /** Returns the reason for closing a connection whose node's name now resolves to another address. */
     public static String moved(String node) {
         return "the name of node " + node + " has another address now";
     }
 
-    /** For each Vert.x that connects to other nodes. */
+    /** Returns the resolver options for a Vert.x instance that connects to other nodes. */
     public static AddressResolverOptions options() {
         try {
             return options(Files.readAllLines(Path.of("/etc/resolv.conf"), StandardCharsets.ISO_8859_1));

@@ -6,10 +6,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * How a certificate names the node that it is for: one subject alternative name of type URI,
+ * Reads the node id from a certificate. The id is in one subject alternative name of type URI,
  * {@code urn:sluice:node:ID}.
  *
- * <p>Not the host name: a node keeps its id when its address changes, and two nodes may share a host.
+ * <p>The host name cannot identify a node: a node keeps its id when its address changes, and two nodes may share a
+ * host.
  */
 public final class NodeCertificate {
     private static final String PREFIX = "urn:sluice:node:";
@@ -17,7 +18,7 @@ public final class NodeCertificate {
 
     private NodeCertificate() {}
 
-    /** The id that the certificate names; empty if it names none, or several. */
+    /** Returns the node id in the certificate, or an empty string if it has none or several. */
     public static String nodeId(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();

@@ -1,6 +1,6 @@
 package io.sluice.log.api;
 
-/** The append was refused because another node leads; nothing was logged. */
+/** Reports that an append was refused because this replica does not lead. The entry was not logged. */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final String leader;
@@ -10,7 +10,7 @@ public final class NotLeaderException extends RuntimeException {
         this.leader = leader;
     }
 
-    /** Node id of the leader, or an empty string. */
+    /** Returns the node id of the leader, or an empty string if it is unknown. */
     public String leader() {
         return leader;
     }

@@ -7,26 +7,26 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A working copy of a log, from which replicas for other members are made while no node runs. Made by {@code LogNodes}.
- * <em>Confined to:</em> one thread.
+ * A working copy of a log, from which a restore or recovery writes new replicas while no node runs. Created by
+ * {@code LogNodes}. <em>Confined to:</em> one thread.
  */
 public interface OfflineLog extends Closeable {
     long lastIndex();
 
-    /** The term of the last entry. */
+    /** Returns the term of the last entry. */
     long lastTerm();
 
-    /** One entry; empty if the log does not hold it. */
+    /** Returns an entry, or an empty buffer if the log does not have it. */
     ByteBuffer entry(long index) throws IOException;
 
-    /** Gives the machine the snapshot and all later entries. */
+    /** Restores the machine from the snapshot, and applies all later entries to it. */
     void replay(LogStateMachine machine) throws IOException;
 
     /**
-     * Makes each folder a replica that starts with a snapshot of the machine.
+     * Writes into each directory a replica that starts with a snapshot of the machine.
      *
-     * @param index of that snapshot; positive, and at least {@link #lastIndex}
-     * @param folders on the file system of the working copy
+     * @param index the index of that snapshot; positive, and at least {@link #lastIndex}
+     * @param directories the replicas' directories, which must be on the file system of the working copy
      */
     void writeReplicas(LogStateMachine machine, long index, LogMembers members, List<Path> folders) throws IOException;
 }

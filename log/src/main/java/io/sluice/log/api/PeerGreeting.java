@@ -5,16 +5,17 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Who a node is. It says so first on each connection to another node, on the ports of Raft, the bus and the grid.
+ * The identity that a node sends first on each connection to another node, on the ports of Raft, the event bus and
+ * Hazelcast. The receiver compares it with its own identity.
  *
- * <p>An address can pass to another node at any time, also to one of another cluster. Clusters often have the same name
- * and the same node ids, so their secrets tell them apart. This guards against mistakes; TLS guards against attackers.
- * Releases before format 7 neither send nor check a greeting. Immutable.
+ * <p>An address can pass to another node at any time, even to a node of another cluster. Clusters often have the same
+ * name and the same node ids, so the greeting also compares their secrets. This guards against mistakes, whereas TLS
+ * guards against attackers. Releases before format 7 neither send nor check a greeting. Immutable.
  *
- * @param secretIds ids of the keys of the cluster secret. Two nodes of a cluster have at least one in common
+ * @param secretIds the ids of the keys in the cluster secret. Two nodes of a cluster have at least one in common
  */
 public record PeerGreeting(String cluster, String node, List<String> secretIds) {
-    /** The called node, for a caller to which every node of the cluster is the same. */
+    /** Replaces the id of the called node if the caller accepts any node of the cluster. */
     public static final String ANY_NODE = "";
 
     private static final int MAX_SHOWN_CHARS = 400;
@@ -64,7 +65,7 @@ public record PeerGreeting(String cluster, String node, List<String> secretIds) 
                         + " lasts, check cluster.nodes";
     }
 
-    /** Makes the text of another node fit for one line of the log. */
+    /** Truncates a text from another node and replaces its control characters, so that it is safe to log. */
     public static String shown(String text) {
         return text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS)).replaceAll("\\p{Cc}", "?");
     }

@@ -3,8 +3,8 @@ package io.sluice.log.api;
 import org.slf4j.Logger;
 
 /**
- * Logs why connections between nodes were refused. It writes at most one line a second, so that strangers cannot fill
- * the log. Safe for any thread.
+ * Logs why connections between nodes were refused. It writes at most one line a second, so that unknown callers cannot
+ * flood the node's log. Safe for any thread.
  */
 public final class RefusalLog {
     private static final long LINE_NS = 1_000_000_000L;
@@ -14,13 +14,13 @@ public final class RefusalLog {
     private long nextLineNs = System.nanoTime();
     private long skipped;
 
-    /** @param port begins each line, such as {@code Raft} */
+    /** @param port the name of the port, such as {@code Raft}, with which each line begins */
     public RefusalLog(Logger log, String port) {
         this.log = log;
         this.port = port;
     }
 
-    /** @param peer its address, or its node where that is known */
+    /** @param peer the peer's node id if it is known, or else its address */
     public void refused(Object peer, String why) {
         long others;
         synchronized (this) {

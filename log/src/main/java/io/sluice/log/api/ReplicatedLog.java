@@ -5,63 +5,65 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One shard's replicated log: entries appended by the leader, applied in order on every replica.
+ * One shard's replicated log. The leader appends entries, and every replica applies them in order.
  *
  * <p>Obligations of an implementation:
  *
  * <ol>
- *   <li>An entry is applied only after it is forced to disk on a majority of voters.
- *   <li>Every entry is applied exactly once per replica between two restores, in index order, on one thread (the
- *   shard's apply thread).
- *   <li>After a failed write or force nothing is applied or confirmed any more; the node ends ({@link FatalLogError}).
+ *   <li>An entry is applied only after a majority of the voters have fsynced it.
+ *   <li>Between two restores, each replica applies every entry exactly once, in index order, on one thread (the shard's
+ *       apply thread).
+ *   <li>After a failed write or fsync, nothing more is applied or confirmed, and the node exits
+ *       ({@link FatalLogError}).
  *   <li>An applied entry stays readable through {@link #reader()} until the machine no longer pins its index.
  * </ol>
  */
 public interface ReplicatedLog extends AutoCloseable {
-    /** The shard's name, for example {@code control} or {@code shard-0}. */
+    /** Returns the shard's name, for example {@code control} or {@code shard-0}. */
     String name();
 
     /**
-     * Hands an entry to the log; returns at once. Any thread may call it. The buffer's remaining bytes are the entry;
-     * it must not be altered afterwards (it becomes the tail cache's copy).
+     * Appends the buffer's remaining bytes as an entry, without blocking. Any thread may call it. The bytes must not be
+     * changed afterwards, because the tail cache keeps the buffer.
      *
-     * <p>The stage completes with the entry's index once it is applied here, or exceptionally with
-     * {@link NotLeaderException} or {@link LogUnavailableException}; after the latter the entry may or may not be
+     * <p>The stage completes with the entry's index once this replica has applied it. It fails with
+     * {@link NotLeaderException} or {@link LogUnavailableException}. After the latter, the entry may or may not be
      * applied later.
      */
     CompletionStage<Long> append(ByteBuffer entry);
 
-    /** Whether this replica leads now and has applied everything committed before it was elected. */
+    /** Returns whether this replica leads, and has applied all entries that were committed before its election. */
     boolean isLeader();
 
-    /** Id of the node that leads, or an empty string while none is known. */
+    /** Returns the node id of the leader, or an empty string while it is unknown. */
     String leader();
 
     LogReader reader();
 
-    /** Figures for metrics and the admin interface; any thread. */
+    /** Returns the statistics for metrics and the admin API. Any thread may call it. */
     LogStatus status();
 
     /**
-     * Sealed segments below the newest snapshot of which less is alive than {@code log.relocateBelowPercent}, emptiest
-     * first; none that is wholly dead. The leader empties them by appending their live messages again. Any thread.
+     * Returns the sealed segments below the newest snapshot whose live share is under {@code log.relocateBelowPercent},
+     * emptiest first. Segments without live messages are omitted. The leader empties the returned segments by appending
+     * their live messages again. Any thread may call it.
      */
     List<SparseSegment> sparseSegments();
 
-    /** Takes a snapshot now, releases what nothing pins; completes when both are done. */
+    /** Takes a snapshot now, and releases the segments that are no longer pinned. Completes when both are done. */
     CompletionStage<Void> snapshot();
 
     /**
-     * Whether this replica leads, and another one that answers still needs entries that the next snapshot would cut
-     * off. A snapshot that can wait should wait then. Any thread.
+     * Returns whether this replica leads, and a responding follower still needs entries that the next snapshot would
+     * truncate. A snapshot that is not urgent should then wait. Any thread may call it.
      */
     default boolean hasReplicaCatchingUp() {
         return false;
     }
 
     /**
-     * The time that this replica has taken so far to write entries and force them, without the further forces at the
-     * start of a segment. It is 0 without a disk. Any thread.
+     * Returns the total time that this replica has spent writing and fsyncing entries, without the additional fsyncs at
+     * the start of a segment. It is 0 for a log without a disk. Any thread may call it.
      */
     default long writingNs() {
         return 0;
@@ -85,7 +87,7 @@ public interface ReplicatedLog extends AutoCloseable {
 
     /** Is called on the log's thread after each write of entries, and must not block. */
     interface WriteListener {
-        /** @param tookNs as {@link ReplicatedLog#writingNs} counts it */
+        /** @param tookNs the duration of the write, as {@link ReplicatedLog#writingNs} counts it */
         void written(long tookNs, long bytes);
     }
 }

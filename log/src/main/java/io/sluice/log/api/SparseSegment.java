@@ -1,12 +1,12 @@
 package io.sluice.log.api;
 
 /**
- * A sealed segment and how much of it is still alive, as of the newest snapshot.
+ * A sealed segment and the amount of live data in it, as of the newest snapshot.
  *
- * @param firstIndex first entry it holds
- * @param lastIndex last entry it holds
- * @param liveBytes message bytes in it that the state still refers to; less if they are compressed
- * @param sizeBytes bytes of its file
+ * @param firstIndex the index of the segment's first entry
+ * @param lastIndex the index of the segment's last entry
+ * @param liveBytes the bytes of the segment's messages that the state still refers to; less if they are compressed
+ * @param sizeBytes the size of the segment's file
  */
 public record SparseSegment(long firstIndex, long lastIndex, long liveBytes, long sizeBytes) {
     public int livePercent() {

@@ -1,4 +1,4 @@
-/** What other modules may use of the replicated log. */
+/** The interfaces and value types through which other modules use the replicated log. */
 @NullMarked
 package io.sluice.log.api;
 

@@ -8,11 +8,12 @@ import io.sluice.log.api.NotLeaderException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Completes an append's future with the entry's index once it is applied, or with why it was not. */
+/** Completes the future of an append: with the entry's index once it is applied, or with the reason why it failed. */
 final class AppendClosure implements Closure {
     /**
-     * JRaft's words when it refuses before logging; with the same code it also fails entries that are logged and may
-     * still commit. {@code AppendClosureTest} pins the distinction, {@code ThreeNodesTest} the words.
+     * JRaft's message when it refuses an entry before logging it. JRaft uses the same error code for logged entries
+     * that may still commit. {@code AppendClosureTest} checks the distinction, and {@code ThreeNodesTest} checks the
+     * text.
      */
     private static final String REFUSED = "Is not leader.";
 

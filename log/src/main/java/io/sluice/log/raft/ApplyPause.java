@@ -3,7 +3,10 @@ package io.sluice.log.raft;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Stops the apply thread for a moment. A pause ends by itself, so a lost request cannot stop a shard. Thread-safe. */
+/**
+ * Pauses the apply thread briefly, for a backup. A pause times out, so a lost request to resume cannot stop a shard.
+ * Safe for any thread.
+ */
 final class ApplyPause {
     private final long longestNs;
     private volatile boolean paused;
@@ -18,15 +21,15 @@ final class ApplyPause {
         paused = true;
     }
 
-    /** Returns whether no entry has passed since {@link #begin}. */
+    /** Ends the pause. Returns false if it has timed out, and an entry has passed since {@link #begin}. */
     synchronized boolean end() {
-        boolean held = paused;
+        boolean wasPaused = paused;
         paused = false;
         notifyAll();
-        return held;
+        return wasPaused;
     }
 
-    /** Called before each entry. */
+    /** Blocks during a pause. The apply thread calls this before each entry. */
     void pass() {
         if (paused) {
             await();

@@ -24,10 +24,10 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.commons.io.FileUtils;
 
 /**
- * The hard links of one log for a backup. Safe for any thread.
+ * Creates and reads the hard links that preserve one log's files during a backup. Safe for any thread.
  *
- * <p>Their folder is beside the snapshots, so the store recycles no segment that it links. A link is deleted
- * only while nothing reads or repairs through it.
+ * <p>The links' directory is next to the snapshots, so the store does not recycle a linked segment. A link is deleted
+ * only while no read or repair uses it.
  */
 final class BackupFiles {
     private static final String SEGMENTS = PinnedSegments.FOLDER + "/";
@@ -54,7 +54,7 @@ final class BackupFiles {
         release();
     }
 
-    /** Returns the sizes of the files by name. */
+    /** Links the snapshot and the segments up to {@code lastIndex}. Returns the size of each file by its name. */
     synchronized SortedMap<String, Long> link(long snapshotIndex, long lastIndex) throws IOException {
         release();
         Files.createDirectories(folder.resolve(SEGMENTS));

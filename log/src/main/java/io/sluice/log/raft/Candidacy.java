@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * <p><em>Invariant:</em> it only drops granted pre-votes, so it cannot make an election unsafe. Safe for any thread.
  */
 final class Candidacy {
-    /** A replaying candidate holds granted pre-votes for so long, since an alternative may respond a little later. */
+    /** How long a replaying candidate delays granted pre-votes, because an alternative may respond a little later. */
     static final long HOLD_MS = 100;
 
     /** An alternative that is not elected within this time may be unable to reach the other voters. */
@@ -35,7 +35,7 @@ final class Candidacy {
     private boolean hasAlternative;
     private long alternativeSinceNs;
 
-    /** @param lastIndex of the log at the replica's start */
+    /** @param lastIndex the log's last index when the replica started */
     Candidacy(long lastIndex) {
         this.replayIndex = lastIndex;
     }
@@ -44,7 +44,7 @@ final class Candidacy {
         return response.toBuilder().setUnknownFields(ALTERNATIVE).build();
     }
 
-    /** A leader has sent entries or a heartbeat. */
+    /** Records that a leader has sent entries or a heartbeat. */
     synchronized void follows(long committedIndex) {
         hasAlternative = false;
         if (!knowsCommitIndex && committedIndex > 0) {
@@ -53,12 +53,16 @@ final class Candidacy {
         }
     }
 
-    /** @param lastIndex of the log now; a leader may have cut off entries, or not have sent them yet */
+    /**
+     * Returns whether the replica is still replaying.
+     *
+     * @param lastIndex the log's current last index; a leader may have truncated entries, or not have sent them yet
+     */
     synchronized boolean replays(long appliedIndex, long lastIndex) {
         return appliedIndex < Math.min(replayIndex, lastIndex);
     }
 
-    /** A voter has responded to a pre-vote of this replica. */
+    /** Records a voter's response to a pre-vote of this replica. */
     synchronized void responded(RequestVoteResponse response, long nowNs) {
         if (!hasAlternative && response.getUnknownFields().hasField(ALTERNATIVE_FIELD)) {
             hasAlternative = true;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of a configuration entry to bytes and back: four lists (peers, old peers, learners, old learners) of names
- * with {@code u16} lengths.
+ * Encodes and decodes the members in a configuration entry. The encoding has four lists (peers, old peers, learners,
+ * old learners) of names with {@code u16} lengths.
  */
 final class ConfigurationCodec {
     private static final int MAX_BYTES = 64 * 1024;
@@ -55,7 +55,7 @@ final class ConfigurationCodec {
         return peers;
     }
 
-    /** JRaft tells a list that is absent from an empty one. */
+    /** Returns null for an empty list, because JRaft distinguishes an absent list from an empty one. */
     @SuppressWarnings("NullAway")
     private static List<PeerId> orNull(List<PeerId> peers) {
         return peers.isEmpty() ? null : peers;

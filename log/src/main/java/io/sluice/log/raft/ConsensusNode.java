@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node, which holds its lock while it forces a vote to disk. It follows {@link Candidacy} in elections. Safe
- * for any thread.
+ * JRaft's node, extended to follow {@link Candidacy} in elections, and to work around two of JRaft's defects. JRaft
+ * keeps the node's lock while it fsyncs a vote, so most methods may block. Safe for any thread.
  */
 final class ConsensusNode extends NodeImpl {
     private final AtomicLong appliedIndex = new AtomicLong();
@@ -83,7 +83,10 @@ final class ConsensusNode extends NodeImpl {
                 });
     }
 
-    /** A leader hands over, which skips the pre-vote. After a refusal, it leads on or an election follows. */
+    /**
+     * Handles a leadership transfer, which skips the pre-vote. A replica that is not ready to lead refuses it. The old
+     * leader then continues, or an election follows.
+     */
     @Override
     public @Nullable Message handleTimeoutNowRequest(TimeoutNowRequest request, RpcRequestClosure done) {
         if (replays() || !((RaftNodeOptions) getOptions()).mayLead()) {
@@ -103,7 +106,10 @@ final class ConsensusNode extends NodeImpl {
         }
     }
 
-    /** Never waits, since event loops ask. While the lock is taken, and after the end, it repeats its last answer. */
+    /**
+     * Returns the applied index without blocking, because event loops call this. While the lock is taken, and after the
+     * shutdown, it returns the previous result.
+     */
     long knownAppliedIndex() {
         if (readLock.tryLock()) {
             try {
@@ -135,8 +141,9 @@ final class ConsensusNode extends NodeImpl {
     }
 
     /**
-     * JRaft starts no election timer for a learner, nor when that gets a vote. A log whose other voters are lost would
-     * then stay without a leader. The timer is harmless on a learner, which is refused as a candidate.
+     * Starts the election timer of a learner. JRaft starts none for a learner, even after its promotion. A log whose
+     * other voters are lost would then stay without a leader. The timer is harmless on a learner, which is refused as a
+     * candidate.
      */
     private void startTimerOfLearner() throws ReflectiveOperationException {
         Configuration members = getCurrentConf();
@@ -146,8 +153,8 @@ final class ConsensusNode extends NodeImpl {
     }
 
     /**
-     * After one late heartbeat, JRaft takes its leader for a new one and cancels the copy of that leader's snapshot. A
-     * term has only one leader, so only a new term needs to cancel it.
+     * Prevents JRaft from cancelling the copy of a snapshot within a term. After one late heartbeat, JRaft treats its
+     * leader as a new one and cancels the copy. A term has only one leader, so only a new term needs to cancel it.
      */
     private void keepCopiesWithinTerm() throws ReflectiveOperationException {
         Field field = field("snapshotExecutor");

@@ -8,9 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the first failure that a log cannot survive, once, and keeps it as the reason for later errors.
+ * Reports the first fatal failure of a log to the node, and stores it as the cause of later errors.
  *
- * <p>While the log is being opened it only keeps it: the caller of open gets it as an exception.
+ * <p>While the log is being opened, the failure is only stored, and the caller of {@code open} receives it as an
+ * exception.
  */
 final class FatalOnce {
     private static final Logger LOG = LoggerFactory.getLogger(FatalOnce.class);
@@ -38,7 +39,7 @@ final class FatalOnce {
         listener.onFatal(log, failure);
     }
 
-    /** From now on failures go to the listener; what failed before is thrown here. */
+    /** Marks the log as open, so that later failures go to the listener. Throws an earlier failure. */
     void opened() throws IOException {
         opened = true;
         Throwable failure = cause.get();
@@ -47,7 +48,7 @@ final class FatalOnce {
         }
     }
 
-    /** What to throw for a log that could not be opened. */
+    /** Returns the exception to throw for a log that could not be opened. */
     IOException openFailure() {
         Throwable failure = cause.get();
         return failure == null

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Files whose changes fall back on {@link HeldSpace} when the disk is full. A failed force is never repeated: the
- * system may have dropped the pages. Safe for any thread.
+ * A file layer that frees {@link HeldSpace} and retries when a change fails on a full disk. A failed fsync is never
+ * retried, because the operating system may have dropped the pages. Safe for any thread.
  */
 record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
     @Override

@@ -23,15 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides under which identity a replica takes part when its folder is opened.
+ * Decides under which incarnation a replica takes part in its Raft group, when its directory is opened.
  *
- * <p>The danger: a replica that lost what it had and votes as if it had never had anything elects a leader without a
- * confirmed entry. So a log is formed only while all its voters are there and each of them has said on its own disk,
- * before any of them may vote, that it never had anything of it ({@link Stage#FORMING}). A replica that finds its
- * folder empty while any other one is past that has lost it, and comes back under a new incarnation only. What it
- * cannot know because a voter does not answer it waits for.
+ * <p>A replica that has lost its data must not vote as if it were new, because it could elect a leader that lacks a
+ * confirmed entry. So a log is formed only while all its voters are present. Before any of them may vote, each records
+ * on its own disk that it has never had any data of the log ({@link Stage#FORMING}). A replica whose directory is empty
+ * while another replica is past that stage may have lost its data, and can join only under a new incarnation. If a
+ * voter that does not respond could change the decision, the replica waits for it.
  *
- * <p>*Confined to:* the thread that opens the log, which waits in here.
+ * <p><em>Confined to:</em> the thread that opens the log, which blocks in {@link #decide}.
  */
 final class GroupFormation {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
@@ -50,8 +50,8 @@ final class GroupFormation {
     private final BooleanSupplier closed;
 
     /**
-     * @param peers asks a node how the log stands with it
-     * @param closed whether to give up
+     * @param peers asks a node for the stage of its replica
+     * @param closed returns whether the node is closing, which ends the wait
      */
     GroupFormation(
             Question question,
@@ -69,7 +69,7 @@ final class GroupFormation {
         this.closed = closed;
     }
 
-    /** The replica under which to open; returns once that is certain. */
+    /** Blocks until the replica's stage and incarnation are certain, and returns them. */
     Replica decide() throws IOException {
         Replica replica = file.read();
         for (int round = 0; mayNotVoteYet(replica); round++) {
@@ -129,8 +129,8 @@ final class GroupFormation {
     }
 
     /**
-     * Seconds make it unlike any other; that it is above what the leader knows makes it the newest even when a clock
-     * went back.
+     * Returns a new incarnation number. It is the current time in seconds, which makes it unique. It is also above
+     * every incarnation that the leader reports, so it is the newest even if a clock went back.
      */
     private int newIncarnation(String holder, Map<String, @Nullable Answer> answers) throws IOException {
         if (hadVote(answers) && !replace) {
@@ -153,8 +153,8 @@ final class GroupFormation {
     }
 
     /**
-     * As the leader knows, where one answers: a node that was added since is among the members that were told, but
-     * never had anything.
+     * Returns whether this node has been a voter. The leader's response takes precedence, because a node that was added
+     * later is among the configured members although it has never had a replica.
      */
     private boolean hadVote(Map<String, @Nullable Answer> answers) {
         for (Answer answer : answers.values()) {
@@ -205,7 +205,7 @@ final class GroupFormation {
                     missing);
         }
         try {
-            // Nodes that start together are only a write apart.
+            // Nodes that start together become ready within about one disk write of each other.
             Thread.sleep(Math.min(PAUSE_MS, FIRST_PAUSE_MS * (round + 1)));
         } catch (InterruptedException e) {
             throw interrupted(e);

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that holds disk space back, so that acks can be written to a disk that something else has filled.
+ * A ballast file that occupies disk space, so that acks can still be written after another program has filled the disk.
  *
- * <p>The space is given up in small pieces, because the other writer takes whatever is free. The content means nothing,
- * and the file may be missing. *Confined to:* any thread (synchronized).
+ * <p>The space is freed in small pieces, because the other program takes whatever is free. The file's content has no
+ * meaning, and the file may be missing. Safe for any thread.
  */
 final class HeldSpace {
     static final String FILE = "held-space";
@@ -29,7 +29,7 @@ final class HeldSpace {
     private final BooleanSupplier deleteSpare;
     private boolean inUse;
 
-    /** Since the disk last had its reserve. */
+    /** Whether space has been freed since the disk last had its reserve. */
     private volatile boolean madeRoom;
 
     /** @param deleteSpare deletes a spare segment file, and returns whether there was one */
@@ -71,7 +71,7 @@ final class HeldSpace {
         return freeBytes.getAsLong() < PIECE_BYTES;
     }
 
-    /** Gives up a spare segment file, or else one piece, if the disk is full. Returns whether it did. */
+    /** Deletes a spare segment file, or else frees one piece, if the disk is full. Returns whether it freed space. */
     synchronized boolean makeRoom() {
         if (!isDiskFull()) {
             return false;
@@ -98,7 +98,7 @@ final class HeldSpace {
         return true;
     }
 
-    /** Runs work that may be repeated, and repeats it with more room while it fails on a full disk. */
+    /** Runs idempotent work. While the work fails on a full disk, frees more space and retries it. */
     <T> T withRoom(Work<T> work) throws IOException {
         boolean repeatedAsItIs = false;
         while (true) {
@@ -110,14 +110,14 @@ final class HeldSpace {
                 } else if (repeatedAsItIs || !madeRoom) {
                     throw e;
                 } else {
-                    // Another thread may have made room since the failure.
+                    // Another thread may have freed space since the failure.
                     repeatedAsItIs = true;
                 }
             }
         }
     }
 
-    /** Something that needs disk space. */
+    /** An operation that needs disk space. */
     interface Work<T> {
         T run() throws IOException;
     }

@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks every second to be let into a group, until the leader says that it is done. A member asks while it knows no
- * leader, since a replica that was removed is not told. *Confined to:* any thread (synchronized).
+ * Asks the peers every second to admit this replica to its Raft group, until the leader reports that it has joined. A
+ * member also asks while it has no leader, because a removed replica is not notified. Safe for any thread.
  */
 final class Joining implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     private static final long ASK_EVERY_MS = 1000;
     private static final int ASKS_BETWEEN_LINES = 10;
-    /** A leader that was deposed without knowing says the same for a moment. */
+    /** The refusals after which a member treats itself as removed. A deposed leader can briefly refuse in error. */
     private static final int REFUSALS_BELIEVED = 5;
 
     private final Vertx vertx;
@@ -46,20 +46,20 @@ final class Joining implements AutoCloseable {
     private int refusals;
     private boolean done;
 
-    /** The replica that asks. */
+    /** The local replica. */
     interface Watched {
         long lastIndex();
 
         boolean hasLeader();
 
-        /** Whether it leads: a replica that others elected has its vote. */
+        /** Returns whether the replica leads, which proves that it is a voter. */
         boolean leads();
 
-        /** The leader says that it is no member, though it was one. */
+        /** Called when the leader reports that this former member has been removed. */
         void removed(String why);
     }
 
-    /** What it needs of the node. */
+    /** The node's identity, peers and transport, and the name of the log. */
     record Parts(
             Vertx vertx,
             String log,
@@ -83,7 +83,7 @@ final class Joining implements AutoCloseable {
         timer = vertx.setPeriodic(1, ASK_EVERY_MS, none -> askAll());
     }
 
-    /** Never blocks. */
+    /** Returns whether the replica has joined. Never blocks. */
     boolean hasJoined() {
         return joined;
     }
@@ -128,7 +128,8 @@ final class Joining implements AutoCloseable {
             return;
         }
         if (answer.verdict() == Verdict.NOT_LEADER && !answer.why().isEmpty()) {
-            // The leader may have been added while this node was away, and does not call a replica that it removed.
+            // Store the leader's address. It may have been added while this node was down, and it does not contact a
+            // replica that it has removed.
             Peers.parse(answer.why(), peers::putIfAbsent);
         }
         if (joined) {
@@ -143,7 +144,7 @@ final class Joining implements AutoCloseable {
         } else {
             incomplete.remove(peer);
         }
-        // The leader may not know yet of a replica that has just come here.
+        // The first refusals are not logged, because the leader may not yet expect a replica that has just moved here.
         if (answer.verdict() == Verdict.REFUSED && asks % ASKS_BETWEEN_LINES == 0) {
             LOG.error("log {}: leader {} does not let this node in: {}{}", log, peer, answer.why(), remedy(answer));
         }
@@ -166,7 +167,7 @@ final class Joining implements AutoCloseable {
             file.write(Stage.MEMBER, replica.incarnation());
             LOG.info("log {} has joined as incarnation {}", log, replica.incarnation());
         } catch (IOException e) {
-            // Only the mark is missing: the next start asks again and is told the same.
+            // This is harmless: the next start asks again, and receives the same response.
             LOG.warn("log {} has joined, but that could not be noted: {}", log, e.getMessage());
         }
         return true;

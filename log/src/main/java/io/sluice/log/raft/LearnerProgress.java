@@ -10,13 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the leader whether a learner may get its vote. Safe for any thread.
+ * Decides on the leader whether a learner has caught up enough to become a voter. Safe for any thread.
  *
- * <p>JRaft's own check comes too late and is too weak. The learner must be taken out before it, which ends a copy that
- * is under way. And it passes any replica within 1,000 entries, which in a short log is an empty one.
+ * <p>JRaft's own check is too late and too weak. The learner must be removed before that check, which ends a running
+ * copy of a snapshot. The check also accepts any replica within 1,000 entries of the end, which in a short log includes
+ * an empty replica.
  */
 final class LearnerProgress {
-    /** So few entries that consensus brings them over while it changes the members. */
+    /** The largest lag that is accepted. JRaft replicates this many entries while it changes the members. */
     private static final long NEAR_ENTRIES = 1000;
 
     private static final long LOG_EVERY_NS = TimeUnit.SECONDS.toNanos(10);
@@ -27,13 +28,13 @@ final class LearnerProgress {
     private final LongSupplier lastIndex;
     private final ToLongFunction<LogMember> storedIndex;
 
-    /** The leader's last index at the first question about a learner. */
+    /** For each learner, the leader's last index at the first check. */
     private final Map<LogMember, Long> dueIndexes = new ConcurrentHashMap<>();
 
     private volatile long loggedNs = System.nanoTime() - LOG_EVERY_NS;
 
     /**
-     * @param firstIndex of the leader's log
+     * @param firstIndex the first index of the leader's log
      * @param storedIndex the last entry that a replica has acknowledged
      */
     LearnerProgress(
@@ -45,8 +46,8 @@ final class LearnerProgress {
     }
 
     /**
-     * Whether the learner has every entry that the leader had at the first question, needs no snapshot, and is near the
-     * end of the log. After a yes, the next question counts as the first.
+     * Returns whether the learner has every entry that the leader had at the first check, needs no snapshot, and is
+     * near the end of the log. After a positive result, the next check counts as the first.
      */
     boolean hasCaughtUp(LogMember learner) {
         long last = lastIndex.getAsLong();

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** The meters of one log. */
+/** Registers the metrics of one log. */
 final class LogMeters {
     private LogMeters() {}
 

@@ -17,9 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * JRaft's callbacks as the shard's machine wants them.
+ * Translates JRaft's state machine callbacks into calls of a {@link LogStateMachine}, and tracks the leader and the
+ * applied index.
  *
- * <p>*Confined to:* the apply thread (JRaft's state machine thread), but for the figures, which any thread may read.
+ * <p><em>Confined to:</em> the apply thread (JRaft's state machine thread). Any thread may call the getters.
  */
 final class MachineAdapter implements StateMachine {
     private final LogStateMachine machine;
@@ -28,14 +29,17 @@ final class MachineAdapter implements StateMachine {
     private final String self;
     private final OwnDisk disk;
     private final RunningCalls calls;
-    /** Kept here, since asking consensus would wait for its lock, which it holds over a force of the disk. */
+    /** Cached here, because asking JRaft would wait for its lock, which it keeps during an fsync. */
     private volatile String leader = "";
 
     private final ApplyPause pause = new ApplyPause(Duration.ofSeconds(1));
     private volatile long leadingTerm;
     private volatile long leadingSinceMs;
     private volatile long appliedIndex;
-    /** The log's own snapshot is loaded before it follows anyone. Later ones come from a leader. */
+    /**
+     * Whether this replica has followed a leader. Its own snapshot is loaded before that, so later snapshots come from
+     * a leader.
+     */
     private boolean hasFollowed;
 
     /** @param self id of this node */
@@ -58,7 +62,7 @@ final class MachineAdapter implements StateMachine {
         return leadingTerm != 0;
     }
 
-    /** 0 while this replica does not lead. */
+    /** Returns the term in which this replica leads, or 0 while it does not lead. */
     long leadingTerm() {
         return leadingTerm;
     }
@@ -72,23 +76,23 @@ final class MachineAdapter implements StateMachine {
         return pause;
     }
 
-    /** Entries are on disk. */
+    /** Signals that new entries are on this replica's disk. */
     void appended() {
         disk.appended();
     }
 
-    /** The log is going to close. */
+    /** Prepares the close of the log: limits the wait for the disk, and abandons a running snapshot. */
     void closing() {
         disk.close();
         snapshots.abandon();
     }
 
-    /** Id of the node that leads, empty while none is known. */
+    /** Returns the node id of the leader, or an empty string while it is unknown. */
     String leader() {
         return leader;
     }
 
-    /** Last entry of our own log that was applied; a snapshot does not count. */
+    /** Returns the last entry that was applied from this replica's log. Loading a snapshot does not change it. */
     long appliedIndex() {
         return appliedIndex;
     }
@@ -104,7 +108,7 @@ final class MachineAdapter implements StateMachine {
             pause.pass();
             long beganNs = System.nanoTime();
             try {
-                // Nothing in it: appended by a change of members for its own sake.
+                // Membership changes and backups append empty entries, which the machine does not receive.
                 if (bytes > 0) {
                     calls.run(() -> machine.apply(index, entry));
                 }
@@ -180,7 +184,7 @@ final class MachineAdapter implements StateMachine {
 
     @Override
     public void onConfigurationCommitted(Configuration configuration) {
-        // Members are consensus's own business.
+        // The machine does not depend on the members.
     }
 
     @Override

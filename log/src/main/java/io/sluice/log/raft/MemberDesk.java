@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Answers what peers ask about the members of this node's logs, those too that are not open yet, and asks them. Safe
- * for any thread.
+ * Serves and sends the queries about a log's members that nodes exchange to form and join a Raft group. It also
+ * responds for logs that are not open yet. Safe for any thread.
  */
 final class MemberDesk {
     private static final long ASK_TIMEOUT_MS = 2_000;
@@ -24,7 +24,7 @@ final class MemberDesk {
     private final Function<String, ReplicaFile> files;
     private final Map<String, ReplicaAdmission> open = new ConcurrentHashMap<>();
 
-    /** @param files the replica file of a log by its name */
+    /** @param files returns the replica file of the log with the given name */
     MemberDesk(Function<String, ReplicaFile> files) {
         this.files = files;
     }
@@ -37,7 +37,7 @@ final class MemberDesk {
         open.remove(log);
     }
 
-    /** @param asker the node that asks */
+    /** Returns the encoded response to a query from the node {@code asker}. */
     ByteString answer(String asker, ByteString bytes) {
         Question question = Question.decode(asker, bytes);
         ReplicaAdmission admission = open.get(question.log());

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What nodes ask each other about the members of a log, and its form on the wire: a version byte, then the fields in
- * order.
+ * The query and the response that nodes exchange about the members of a log. Each is encoded as a version byte,
+ * followed by its fields in order.
  */
 final class MemberMessage {
     private static final int VERSION = 1;
@@ -23,12 +23,12 @@ final class MemberMessage {
     private MemberMessage() {}
 
     /**
-     * How does the log stand with you, and may I join it?
+     * Asks a peer for the stage of its replica, and optionally asks to join the log.
      *
-     * @param node that asks; {@link io.sluice.log.rpc.PeerCalls} carries it, so that it can be compared with the
+     * @param node the sender; {@link io.sluice.log.rpc.PeerCalls} transmits it, so that it can be compared with the
      *     certificate
-     * @param incarnation of the asker who wants to join, 0 if it only asks
-     * @param lastIndex last entry that the asker has
+     * @param incarnation the incarnation under which the sender asks to join, or 0 if it does not ask to join
+     * @param lastIndex the last entry that the sender has
      */
     record Question(String log, String node, int incarnation, long lastIndex) {
         ByteString encode() {
@@ -45,12 +45,12 @@ final class MemberMessage {
     }
 
     /**
-     * What the other one knows.
+     * A peer's response to a {@link Question}.
      *
-     * @param stage of its own replica
-     * @param verdict what became of the wish to join; {@link Verdict#NOT_LEADER} from all but the leader
-     * @param why text for a refusal; with {@link Verdict#NOT_LEADER}, the leader as {@code id=host:port}, or empty
-     * @param members as the leader knows them; empty from others
+     * @param stage the stage of the peer's own replica
+     * @param verdict the result of the request to join; {@link Verdict#NOT_LEADER} from every peer but the leader
+     * @param why the reason of a refusal; with {@link Verdict#NOT_LEADER}, the leader as {@code id=host:port}, or empty
+     * @param members the current members if the peer leads, or else none
      */
     record Answer(Stage stage, Verdict verdict, String why, LogConfiguration members) {
         ByteString encode() {
@@ -74,10 +74,10 @@ final class MemberMessage {
         }
     }
 
-    /** What a leader says to a replica that wants to join. */
+    /** The result of a request to join. */
     enum Verdict {
         NOT_LEADER,
-        /** A step is under way, or must wait for the replica to catch up: ask again. */
+        /** A step of the admission is running, or waits for the replica to catch up. The replica must ask again. */
         WAIT,
         REFUSED,
         JOINED

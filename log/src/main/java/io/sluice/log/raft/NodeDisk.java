@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's data folder: locks it, tries its file system, holds space back, gives spare space up, and has every log
- * free its dead segments while less than the reserve is free. Safe for any thread.
+ * Manages a node's data directory and its disk space. It locks the directory, checks that hard links work, maintains
+ * the {@link HeldSpace}, and deletes surplus spare files. While less than the reserve is free, it makes every log free
+ * its dead segments. Safe for any thread.
  */
 final class NodeDisk implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDisk.class);
@@ -61,7 +62,7 @@ final class NodeDisk implements Closeable {
             files.link(first, second);
             files.delete(second);
         } catch (IOException | UnsupportedOperationException e) {
-            // Without the cause: the command line shows only the innermost message.
+            // The cause is omitted, because the command line shows only the innermost message.
             throw new IOException("snapshots need hard links, and none can be made in " + folder + " (" + e.getMessage()
                     + "): put the data folder on a file system such as ext4, XFS, APFS or NTFS");
         } finally {
@@ -77,7 +78,7 @@ final class NodeDisk implements Closeable {
         return held;
     }
 
-    /** {@link Long#MAX_VALUE} where the file system does not tell. */
+    /** Returns the free bytes, or {@link Long#MAX_VALUE} if the file system does not report them. */
     private static long freeBytes(FileLayer files, Path folder) {
         try {
             return files.freeBytes(folder);
@@ -91,7 +92,7 @@ final class NodeDisk implements Closeable {
         logs.add(new Reclaimer(log, store));
     }
 
-    /** The size of all logs' spare files, which are deleted as soon as their space is needed. */
+    /** Returns the size of all logs' spare files, which are deleted as soon as their space is needed. */
     long spareBytes() {
         return spare.bytes();
     }

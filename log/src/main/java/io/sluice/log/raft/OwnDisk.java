@@ -4,10 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps entries from the machine until this replica has them on its own disk.
+ * Delays the applying of an entry until this replica has written it to its own disk.
  *
- * <p>Where the other replicas are faster, consensus hands a leader what a majority has and its own disk has not yet;
- * but bodies are read from there, and a snapshot links what is there. Safe for any thread.
+ * <p>If the followers are faster than the leader, JRaft commits an entry before the leader's disk has it. But message
+ * bodies are read from the local disk, and a snapshot links the local files. Safe for any thread.
  */
 final class OwnDisk {
     private static final long LOOK_AGAIN_MS = 100;
@@ -17,7 +17,7 @@ final class OwnDisk {
     private boolean closed;
     private long closedNs;
 
-    /** @param lastIndex of the last entry on disk */
+    /** @param lastIndex returns the index of the last entry on the local disk */
     OwnDisk(LongSupplier lastIndex) {
         this.lastIndex = lastIndex;
     }

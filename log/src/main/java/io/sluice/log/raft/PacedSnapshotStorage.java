@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's snapshot folders, with a pace of its own for what is received, and with a broken off copy taken up again
+ * JRaft's snapshot storage, extended to throttle the snapshots that it receives, and to resume an interrupted copy
  * where that is safe.
  *
- * <p>A copy that was broken off stays in the temporary folder: files there that the leader's snapshot has too (their
- * check sums say so, which only segments have) are not sent again. A power cut may have taken the name of a file that
- * the folder's table lists; then all of it goes.
+ * <p>An interrupted copy stays in the temporary directory. Its files are not sent again if their checksums match those
+ * in the leader's snapshot. Only segments have checksums. After a power failure, a file that the directory's table
+ * lists may be missing. The whole directory is then deleted.
  */
 final class PacedSnapshotStorage extends LocalSnapshotStorage {
     private static final Logger LOG = LoggerFactory.getLogger(PacedSnapshotStorage.class);
@@ -86,7 +86,10 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
         return writer.init(null) ? writer : null;
     }
 
-    /** With null, JRaft refuses this one snapshot. After an exception it would refuse all later ones too. */
+    /**
+     * Starts a copy, or returns null so that JRaft refuses this one snapshot. After an exception, JRaft would refuse
+     * all later snapshots too.
+     */
     @Override
     @SuppressWarnings("NullAway")
     public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copy) {
@@ -107,7 +110,10 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
 
     /** Lets a copy fail without harm to this replica, unless its own disk is the cause. */
     private final class Copier extends LocalSnapshotCopier {
-        /** JRaft ends a replica whose copy fails with EIO. Only the text tells that it was the leader's disk. */
+        /**
+         * Replaces an EIO of the leader's disk with another code, because JRaft stops a replica whose copy fails with
+         * EIO. Only the text shows whose disk has failed.
+         */
         @Override
         public void setError(int code, String format, Object... arguments) {
             boolean isLeaders = code == RaftError.EIO.getNumber() && format.startsWith("Fail to read from path=");
@@ -122,7 +128,10 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
             super.close();
         }
 
-        /** After an exception, JRaft would keep the copy for good, and refuse every later snapshot. */
+        /**
+         * Turns an exception into an error status. Otherwise JRaft would never end the copy, and would refuse every
+         * later snapshot.
+         */
         @Override
         public void join() throws InterruptedException {
             try {
@@ -147,20 +156,22 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
             this.client = client;
         }
 
-        /** The copier removes files while it iterates over their names. */
+        /** Returns a copy of the names, because the copier removes files while it iterates over them. */
         @Override
         public Set<String> listFiles() {
             return Set.copyOf(super.listFiles());
         }
 
-        /** The copier skips a file for which this is not null. */
+        /**
+         * Returns metadata for every file once the copy has failed, which makes the copier skip the remaining files.
+         */
         @Override
         public @Nullable Message getFileMeta(String name) {
             Message listed = super.getFileMeta(name);
             return listed != null || copy.isOk() ? listed : LocalFileMeta.getDefaultInstance();
         }
 
-        /** Leaves out a file whose copy was cancelled. False would count as a broken disk. */
+        /** Omits a file whose copy was cancelled, but returns true, because JRaft treats false as a broken disk. */
         @Override
         public boolean addFile(String name, Message meta) {
             try {

@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The voters of a node's groups.
+ * This node's id, and the configured Raft addresses of all nodes. It also converts members to JRaft's types.
  *
- * <p>Raft knows a node by its id and an incarnation number, in the place of host and port: addresses may change, and a
- * replica that lost its vote or log comes back under the next incarnation.
+ * <p>JRaft's peer ids contain a node id and an incarnation number in place of a host and a port. Addresses may change,
+ * and a replica that has lost its vote file or its entries rejoins under a new incarnation.
  */
 record Peers(String nodeId, Map<String, SocketAddress> addresses) {
     static Peers of(LogNodeOptions options) {
@@ -33,7 +33,7 @@ record Peers(String nodeId, Map<String, SocketAddress> addresses) {
         return new Peers(options.nodeId(), Map.copyOf(addresses));
     }
 
-    /** @param peer as {@code id=host:port} */
+    /** Parses {@code id=host:port}, and passes the id and the address to {@code found}. */
     static void parse(String peer, BiConsumer<String, SocketAddress> found) {
         String[] parts = peer.split("=|:(?=\\d+$)");
         if (parts.length != 3) {
@@ -42,7 +42,7 @@ record Peers(String nodeId, Map<String, SocketAddress> addresses) {
         found.accept(parts[0], SocketAddress.inetSocketAddress(Integer.parseInt(parts[2]), parts[1]));
     }
 
-    /** What {@link #parse} reads; empty if the node has no address. */
+    /** Returns {@code id=host:port}, or an empty string if the node has no address. */
     static String format(String node, Map<String, SocketAddress> addresses) {
         SocketAddress address = addresses.get(node);
         return address == null ? "" : node + "=" + address.host() + ":" + address.port();
@@ -60,12 +60,12 @@ record Peers(String nodeId, Map<String, SocketAddress> addresses) {
         return new PeerId(member.node(), member.incarnation());
     }
 
-    /** All of them with a vote; this node alone when there are none. */
+    /** Returns all configured nodes as voters, or only this node if none is configured. */
     LogMembers all() {
         return new LogMembers(addresses.isEmpty() ? List.of(nodeId) : List.copyOf(addresses.keySet()), List.of());
     }
 
-    /** Of a group when it is formed. */
+    /** Returns the configuration with which a group is formed. */
     static Configuration configuration(LogMembers members) {
         Configuration configuration = new Configuration();
         members.voters().forEach(id -> configuration.addPeer(new PeerId(id, ReplicaFile.FIRST_INCARNATION)));

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments that a captured state refers to: linked into the snapshot's folder, and listed in its manifest with the
- * entries that count.
+ * The segments that a captured state refers to. They are linked into the snapshot's directory, and its manifest lists
+ * the range of valid entries in each.
  *
  * <p>The manifest has a line for each file: first index, last index, live bytes, generation (hexadecimal).
  */
@@ -26,7 +26,7 @@ final class PinnedSegments {
     static final String MANIFEST = "segments.manifest";
     private static final int COLUMNS = 4;
 
-    /** One file: the name it has in the store, what of it counts, and how much of that is alive. */
+    /** One segment, limited to its valid entries, and the live bytes in those entries. */
     private record Pinned(SegmentInfo segment, long liveBytes) {
         LinkedSegment linked() {
             return new LinkedSegment(segment.generation(), segment.firstIndex(), segment.lastIndex());
@@ -43,7 +43,7 @@ final class PinnedSegments {
         this.pinned = pinned;
     }
 
-    /** What a state at an index refers to; on the apply thread. */
+    /** Returns the segments that the state at an index refers to. Must be called on the apply thread. */
     static PinnedSegments at(long index, SegmentStore store, LivePins pins) {
         Map<Long, Pinned> byGeneration = new LinkedHashMap<>();
         for (SegmentInfo segment : store.upTo(index)) {
@@ -55,7 +55,7 @@ final class PinnedSegments {
         return new PinnedSegments(byGeneration.values());
     }
 
-    /** Puts links and manifest into a snapshot's folder, all forced; returns the files' names in it. */
+    /** Writes the links and the manifest into a snapshot's directory, and fsyncs them. Returns their relative names. */
     List<String> write(SegmentStore store, Path snapshot) throws IOException {
         Path folder = Files.createDirectories(snapshot.resolve(FOLDER));
         List<String> names = new ArrayList<>();
@@ -76,15 +76,15 @@ final class PinnedSegments {
     }
 
     /**
-     * What consensus is to know of a file: a segment's name says what is in it, so that one that is there already is
-     * not sent again.
+     * Returns JRaft's metadata for a file. A segment's name identifies its content, so the name serves as its checksum,
+     * and a segment that the receiver already has is not sent again.
      */
     static LocalFileMeta metaOf(String file) {
         LocalFileMeta.Builder meta = LocalFileMeta.newBuilder();
         return file.startsWith(FOLDER + "/") ? meta.setChecksum(file).build() : meta.build();
     }
 
-    /** What a snapshot's manifest lists, or null when the snapshot is from a version that linked nothing. */
+    /** Reads a snapshot's manifest. Returns null if the snapshot is from a release that did not link segments. */
     static @Nullable List<LinkedSegment> read(Path snapshot) throws IOException {
         Path manifest = snapshot.resolve(MANIFEST);
         if (!Files.exists(manifest)) {

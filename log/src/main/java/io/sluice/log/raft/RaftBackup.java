@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** {@link LogBackup} of a {@link RaftLog}. */
+/** Implements {@link LogBackup} for a {@link RaftLog}. */
 final class RaftBackup implements LogBackup {
     private static final long SNAPSHOT_WAIT_S = 10;
     private static final long COMMIT_WAIT_S = 10;

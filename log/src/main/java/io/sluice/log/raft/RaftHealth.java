@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link LogHealth} of a {@link RaftLogNode}. */
+/** Implements {@link LogHealth} for a {@link RaftLogNode}. */
 final class RaftHealth implements LogHealth {
     private static final Logger LOG = LoggerFactory.getLogger(RaftHealth.class);
 
@@ -25,7 +25,7 @@ final class RaftHealth implements LogHealth {
     private final PeerCalls peers;
     private final RunningCalls applying = new RunningCalls();
 
-    /** @param logs those that are open at any time */
+    /** @param logs a live list of the open logs */
     RaftHealth(WatchedFiles files, Path folder, List<RaftLog> logs, PeerCalls peers) {
         this.files = files;
         this.probe = folder.resolve("probe.tmp");
@@ -58,7 +58,7 @@ final class RaftHealth implements LogHealth {
                 files.delete(probe);
             }
         } catch (IOException e) {
-            // Only its duration matters. The logs notice a full or broken disk themselves.
+            // Only the probe's duration matters. The logs detect a full or broken disk themselves.
             LOG.debug("the probe of the disk failed: {}", e.toString());
         }
     }

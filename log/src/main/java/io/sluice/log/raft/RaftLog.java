@@ -20,13 +20,13 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link ReplicatedLog} on one JRaft node. */
+/** Implements {@link ReplicatedLog} on one JRaft node. */
 final class RaftLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    /** A replica that has not answered for so long is away, and must not keep disk space from being released. */
+    /** A replica that has not responded for this long is unavailable, and must not delay the release of disk space. */
     private static final long SILENT_MS = 3_000;
 
     private final String name;
@@ -38,7 +38,7 @@ final class RaftLog implements ReplicatedLog {
     private final SegmentLogStorage storage;
     private final int maxEntryBytes;
     private final LogReader reader;
-    /** Consensus, once shut down, takes no append: none may reach it then. */
+    /** Orders appends and the close, because no append may reach JRaft after its shutdown. */
     private final Object gate = new Object();
 
     private final RaftMembership membership;
@@ -62,7 +62,7 @@ final class RaftLog implements ReplicatedLog {
                 new LearnerProgress(name, store::firstIndex, store::lastIndex, this::storedIndexOfMember));
     }
 
-    /** What a log is made of besides consensus. */
+    /** The components of a log other than JRaft's node and storage. */
     record Parts(
             String name,
             SegmentStore store,
@@ -97,7 +97,9 @@ final class RaftLog implements ReplicatedLog {
         return done.future();
     }
 
-    /** An entry that no machine sees: with it, consensus looks again where its replicas are. */
+    /**
+     * Appends an empty entry, which makes JRaft check the progress of its replicas. The machine does not receive it.
+     */
     private void appendNothing() {
         var unused = append(NOTHING).exceptionally(noLongerLeading -> 0L);
     }
@@ -119,7 +121,7 @@ final class RaftLog implements ReplicatedLog {
 
     @Override
     public boolean isLeader() {
-        // A machine that is stuck does not learn that its leadership has ended.
+        // JRaft's state is checked too, because a stuck apply thread does not process the end of the leadership.
         return machine.isLeading()
                 && node.getNodeState() == State.STATE_LEADER
                 && !options().isMuted();
@@ -174,7 +176,7 @@ final class RaftLog implements ReplicatedLog {
         return snapshots.take();
     }
 
-    /** Never fails: the log is whole without this snapshot. */
+    /** Takes a last snapshot. Never fails, because the log is complete without this snapshot. */
     CompletableFuture<Void> snapshotBeforeStop() {
         return snapshots.takeBeforeStop().exceptionally(failure -> {
             LOG.info("log {} took no last snapshot, so the next start replays more: {}", name, failure.getMessage());
@@ -225,7 +227,7 @@ final class RaftLog implements ReplicatedLog {
         try {
             store.close();
         } catch (IOException e) {
-            // Whatever was confirmed is on disk; what is missing is the mark of a clean close.
+            // All confirmed entries are on disk. Only the record that marks a clean close is missing.
             LOG.warn("log {} was not closed cleanly: {}", name, e.getMessage());
         }
     }

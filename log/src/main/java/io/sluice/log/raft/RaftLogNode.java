@@ -53,8 +53,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link LogNode} on JRaft: one RPC server, one Raft group per log. *Confined to:* any thread but event loops
- * (synchronized).
+ * Implements {@link LogNode} on JRaft, with one RPC server, and one Raft group for each log. Safe for any thread, but
+ * methods may block, so event loops must not call them.
  */
 public final class RaftLogNode implements LogNode {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogNode.class);
@@ -62,13 +62,13 @@ public final class RaftLogNode implements LogNode {
     private static final int INSTALL_THREADS = 2;
     private static final int RPC_QUEUE = 10_000;
     private static final int HANDSHAKE_S = 5;
-    /** For what stops in the middle of a message; a peer without anything to say connects again when it has. */
+    /** Closes connections that stall in the middle of a message. An idle peer reconnects for its next request. */
     private static final int IDLE_S = 60;
-    /** Requests wait for a connection for no longer. */
+    /** The longest time for which a request waits for its connection. */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     /**
-     * After this time without acknowledged bytes a connection is closed and opened again. The system would retry less
-     * and less often, so after a cut it would stay broken for as long again.
+     * After this time without acknowledged bytes, a connection is closed and reopened. TCP would retransmit at growing
+     * intervals, so after a network partition the connection would stay broken for as long again.
      */
     private static final int UNTAKEN_TIMEOUT_MS = 3_000;
 
@@ -136,7 +136,7 @@ public final class RaftLogNode implements LogNode {
         this.health = new RaftHealth(files, options.dataFolder(), logs, calls);
     }
 
-    /** Binds the RPC endpoint and takes the data folder. Blocks. */
+    /** Binds the Raft port and locks the data directory. Blocks. */
     public static LogNode start(LogNodeOptions options, Meters meters, FatalLogError fatal) throws IOException {
         if (Context.isOnEventLoopThread()) {
             throw new IllegalStateException("starting the logs blocks: not on an event loop");
@@ -174,13 +174,13 @@ public final class RaftLogNode implements LogNode {
     @Override
     public ReplicatedLog open(String name, LogMembers members, LogStateMachine machine) throws IOException {
         ReplicaFile file = replicaFile(name);
-        Question howItStands = new Question(name, options.nodeId(), 0, 0);
+        Question stageQuery = new Question(name, options.nodeId(), /* incarnation= */ 0, /* lastIndex= */ 0);
         Replica replica = new GroupFormation(
-                        howItStands,
+                        stageQuery,
                         members,
                         options.replace(),
                         file,
-                        peer -> MemberDesk.ask(calls, peer, howItStands),
+                        peer -> MemberDesk.ask(calls, peer, stageQuery),
                         () -> closing)
                 .decide();
         boolean formed = replica.stage() == Stage.MEMBER && replica.incarnation() == ReplicaFile.FIRST_INCARNATION;
@@ -243,7 +243,8 @@ public final class RaftLogNode implements LogNode {
             String name, ReplicaFile file, Replica replica, Configuration initial, LogStateMachine machine)
             throws IOException {
         PeerId self = peers.self(replica.incarnation());
-        // Never removed: the addresses are shared by the JVM, where a node of another cluster may have the same one.
+        // The address is never removed. The whole JVM shares these addresses, and a node of another cluster may have
+        // the same one.
         NodeManager.getInstance().addAddress(self.getEndpoint());
         LogSettings settings = options.settings();
         Path folder = options.dataFolder().resolve(name);
@@ -328,12 +329,15 @@ public final class RaftLogNode implements LogNode {
         return segments;
     }
 
-    /** JRaft takes letters, digits, {@code _} and {@code -} only. */
+    /** Returns the id of a log's Raft group. JRaft accepts only letters, digits, {@code _} and {@code -}. */
     private String groupId(String name) {
         return ("g-" + options.clusterName() + "-" + name).replaceAll("[^A-Za-z0-9_-]", "_");
     }
 
-    /** Spare files count as free. They are read first, so that one that is deleted meanwhile is not missed. */
+    /**
+     * Returns the free disk space, including spare files. Their size is read first, so that a file that is deleted
+     * meanwhile is not missed.
+     */
     private long freeBytes() {
         try {
             long spareBytes = disk.spareBytes();
@@ -383,7 +387,7 @@ public final class RaftLogNode implements LogNode {
         dropped.forEach(ReplicatedLog::close);
         logs.removeAll(dropped);
         if (Files.exists(folder)) {
-            // Renamed first: half a folder would look like one that lost something.
+            // Rename first, because a partly deleted directory would look like a replica that has lost data.
             Path gone = options.dataFolder().resolve(name + ".gone");
             delete(gone);
             Files.move(folder, gone);

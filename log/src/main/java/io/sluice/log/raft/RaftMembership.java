@@ -24,16 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link LogMembership} on one JRaft node.
+ * Implements {@link LogMembership} on one JRaft node.
  *
- * <p>JRaft lets one change run at a time and refuses others. A change goes through a joint configuration, so two
- * majorities never decide apart. Only a learner that has caught up gets a vote ({@link LearnerProgress}).
+ * <p>JRaft runs one change at a time and refuses others. A change goes through a joint configuration, so the old and
+ * the new majority cannot decide independently. Only a learner that has caught up becomes a voter
+ * ({@link LearnerProgress}).
  */
 final class RaftMembership implements LogMembership {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);
     private static final int CHANGE_TIMEOUT_S = 30;
     private static final int NUDGE_MS = 300;
-    /** No node has such an id. */
+    /** A peer id that no node can have. */
     private static final PeerId NOBODY = new PeerId("(nobody)", 1);
 
     private final String log;
@@ -45,7 +46,7 @@ final class RaftMembership implements LogMembership {
     private CompletableFuture<Void> lastChange = CompletableFuture.completedFuture(null);
 
     /**
-     * @param appendNothing appends an entry that no machine sees
+     * @param appendNothing appends an empty entry, which the machine does not receive
      * @param hasResponded whether another replica has responded since this one began to lead
      */
     RaftMembership(
@@ -68,8 +69,9 @@ final class RaftMembership implements LogMembership {
         CompletableFuture<LogConfiguration> settled = new CompletableFuture<>();
         try {
             LogConfiguration before = newest();
-            // While two configurations count, the newer one alone says too much. To end a learner that is none changes
-            // nothing, and is refused then; a wish for what was there a moment ago could undo what was decided since.
+            // During a joint configuration, the newest one is not effective alone. Removing an unknown learner detects
+            // this: it changes nothing, and is refused during a change. Requesting the members that were just read
+            // could instead undo a concurrent change.
             node.removeLearners(List.of(NOBODY), status -> {
                 if (status.isOk()) {
                     settle(settled, before);
@@ -158,13 +160,14 @@ final class RaftMembership implements LogMembership {
                 throw new MembershipException(
                         Reason.NOT_CAUGHT_UP, member + " gets a vote in log " + log + " once it has caught up");
             }
-            // JRaft counts only replicas towards a majority that it began to serve as voters: the learner goes first.
+            // JRaft counts a replica towards a majority only if it began to replicate to it as a voter. So the learner
+            // is removed first.
             return change("ending learner " + member, done -> node.removeLearners(List.of(Peers.peer(member)), done))
                     .thenCompose(none -> changeTo("a vote for " + member, with(newest(), member)));
         });
     }
 
-    /** The members with this one as a voter, and no other incarnation of its node. */
+    /** Returns the configuration with this member as a voter, and with no other incarnation of its node. */
     private static Configuration with(LogConfiguration now, LogMember member) {
         Configuration wanted = without(now, member.node());
         wanted.addPeer(Peers.peer(member));
@@ -205,7 +208,7 @@ final class RaftMembership implements LogMembership {
                             + ", of which only " + members(alive)
                             + " answer: no majority. Start the others first, or add a node");
         }
-        // For an election timeout, a new leader takes all replicas for alive, including a predecessor that has died.
+        // For one election timeout, a new leader treats all replicas as alive, including a predecessor that has died.
         PeerId own = node.getNodeId().getPeerId();
         if (alive.stream().filter(hasResponded.or(own::equals)).count() < majority) {
             throw new MembershipException(
@@ -220,8 +223,9 @@ final class RaftMembership implements LogMembership {
     }
 
     /**
-     * JRaft looks whether a replica has caught up when it answers an entry. One that has everything may answer before
-     * JRaft began to look, and in a log that is idle nothing would come after it.
+     * Appends empty entries until the change has finished. JRaft checks whether a replica has caught up only when the
+     * replica responds to an entry. An up-to-date replica may respond before JRaft starts to check, and an idle log has
+     * no further entry.
      */
     private void nudge(CompletableFuture<Void> changed) {
         CompletableFuture.delayedExecutor(NUDGE_MS, TimeUnit.MILLISECONDS).execute(() -> {
@@ -276,7 +280,10 @@ final class RaftMembership implements LogMembership {
         return new MembershipException(reason, what + " in log " + log + ": " + status.getErrorMsg());
     }
 
-    /** One after the other: each says what all members shall be, and must not undo what the one before it changed. */
+    /**
+     * Runs a change after the previous one has ended. Each change specifies all members, so a concurrent change could
+     * undo another.
+     */
     private synchronized CompletableFuture<Void> guarded(Supplier<CompletableFuture<Void>> change) {
         CompletableFuture<Void> next =
                 lastChange.handle((none, failure) -> null).thenCompose(ended -> begun(change));

@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Term and vote of a replica, forced before they count.
+ * Stores the term and the vote of a replica, and fsyncs them before they take effect.
  *
- * <p>Our own because JRaft's goes past the {@link io.sluice.log.spi.FileLayer} and saves again at shutdown what it
- * saved before.
+ * <p>It replaces JRaft's implementation, which bypasses the {@link io.sluice.log.spi.FileLayer}, and needlessly saves
+ * again at shutdown.
  */
 final class RaftMetaFile implements RaftMetaStorage {
     private final SmallFile file;
@@ -41,7 +41,7 @@ final class RaftMetaFile implements RaftMetaStorage {
         }
     }
 
-    /** JRaft may still be serving a request for a vote. It grants none that is not saved. */
+    /** Refuses further saves. JRaft may still be serving a request for a vote, and grants no vote that is not saved. */
     @Override
     public synchronized void shutdown() {
         closed = true;
@@ -83,7 +83,7 @@ final class RaftMetaFile implements RaftMetaStorage {
         return true;
     }
 
-    /** What a replica has that never voted. */
+    /** Writes the vote file of a replica that has never voted. */
     static void saveFirst(SmallFile file) throws IOException {
         saveUnvoted(file, 0);
     }

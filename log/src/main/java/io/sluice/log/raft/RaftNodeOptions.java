@@ -13,8 +13,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's options with our transport in them: JRaft makes its RPC clients through a static factory that gets nothing
- * but these.
+ * JRaft's node options, extended to link a replica with its RPC client. JRaft creates that client through a static
+ * factory that receives only these options. So they carry the transport to the client, and the followers' progress
+ * back.
  */
 final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     private final RpcTransport transport;
@@ -53,7 +54,7 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
         storedIndexes = stored;
     }
 
-    /** The last entry that a matching replica has acknowledged to this one; 0 if none is known. */
+    /** Returns the last entry that a matching replica has acknowledged to this one, or 0 if it is unknown. */
     long storedIndex(Predicate<Endpoint> replica) {
         return storedIndexes.applyAsLong(replica);
     }
@@ -65,10 +66,10 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     }
 
     /**
-     * The first entry that a replica may not have yet; {@code Long.MAX_VALUE} where we do not lead. Any thread, without
-     * waiting.
+     * Returns the lowest index that some follower may still lack, or {@code Long.MAX_VALUE} if this replica does not
+     * lead. Any thread may call it, and it never blocks.
      *
-     * @param silentMs replicas that have not answered for so long do not count
+     * @param silentMs followers that have not responded for this long are ignored
      */
     long lowestMissing(long silentMs) {
         ReplicatorGroup group = replicators;

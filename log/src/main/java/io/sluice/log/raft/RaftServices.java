@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 
-/** Hands JRaft the storages of one log, already open. */
+/** Supplies JRaft with the storages of one log. The log storage and the vote file are open already. */
 record RaftServices(LogStorage log, RaftMetaStorage meta, SnapshotThrottle receiving) implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {

@@ -5,15 +5,15 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import java.nio.file.Path;
 
-/** How consensus is set up. */
+/** Configures JRaft's timeouts, batching and storage for one log. */
 final class RaftSettings {
-    /** The connection shows if a peer is gone. This bounds a peer that answers but never finishes. */
+    /** Limits the wait for a peer that responds but never finishes. A dead peer is detected by its connection. */
     private static final int INSTALL_TIMEOUT_MS = 3_600_000;
 
-    /** Without a heartbeat for so long, a follower stands for election. */
+    /** A follower stands for election after this time without a heartbeat. */
     private static final int ELECTION_TIMEOUT_MS = 1_000;
 
-    /** In that time, from each leader to each follower: most of what an idle cluster does. */
+    /** The heartbeats to each follower per election timeout. They are most of the work of an idle cluster. */
     private static final int HEARTBEATS = 5;
 
     private static final int MAX_ELECTION_DELAY_MS = 500;
@@ -39,9 +39,8 @@ final class RaftSettings {
         node.setFilterBeforeCopyRemote(true);
         node.setRpcInstallSnapshotTimeout(INSTALL_TIMEOUT_MS);
         node.setElectionTimeoutMs(ELECTION_TIMEOUT_MS);
-        // JRaft pings a peer under the node's lock before it asks for its vote: one that is cut off must not keep the
-        // others from electing for a second each round.
-        // A connection that takes longer is found open by the next round.
+        // JRaft pings a peer under the node's lock before it requests its vote. An unreachable peer must not delay each
+        // round of an election by a second. A connection that takes longer is open by the next round.
         node.setRpcConnectTimeoutMs(200);
         node.setDisableCli(true);
         node.setSharedTimerPool(true);
@@ -58,16 +57,16 @@ final class RaftSettings {
         RaftOptions raft = new RaftOptions();
         raft.setSync(true);
         raft.setSyncMeta(true);
-        // So large that what gathered during one force goes into the next one as a whole.
+        // Large enough that all entries which arrive during one fsync go into the next one together.
         raft.setMaxAppendBufferSize(8 << 20);
         raft.setApplyBatch(256);
         raft.setDisruptorBufferSize(4096);
-        // Bounds what waits on a slow peer's connection: a request has 512 kB and one entry more.
+        // Limits the data that is buffered for a slow peer. A request has up to 512 kB, plus one entry.
         raft.setMaxReplicatorInflightMsgs(8);
-        // Our transport keeps the order of requests itself, and answers need none.
+        // The transport keeps requests in order itself, and responses need no order.
         raft.setReplicatorPipeline(false);
         raft.setElectionHeartbeatFactor(HEARTBEATS);
-        // Spreads candidates apart: as much is added to each election timeout at random.
+        // A random delay up to this limit is added to each election timeout, so that candidates rarely collide.
         raft.setMaxElectionDelayMs(MAX_ELECTION_DELAY_MS);
         return raft;
     }

@@ -4,15 +4,15 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.util.SignalHelper;
 import java.util.List;
 
-/** Takes from JRaft the signal at which it would write files of its own into whatever the working directory is. */
+/** Disables JRaft's handler of the signal USR2, which would write diagnostic files into the working directory. */
 final class RaftSignals {
     private static final String SIGNAL = "USR2";
 
     private RaftSignals() {}
 
     /**
-     * JRaft knows no setting for it, and takes the signal when its node's class is loaded: so load that, then put
-     * nothing in its place.
+     * Replaces JRaft's handler with one that does nothing. JRaft has no setting for this. It registers its handler when
+     * its node's class is loaded, so this method loads that class first.
      */
     static void silence() {
         NodeImpl.GLOBAL_NUM_NODES.get();

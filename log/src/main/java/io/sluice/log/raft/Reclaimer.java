@@ -9,15 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees one replica's dead segments while its node is short of disk space, whether it leads or follows.
+ * Frees one replica's dead segments while its node is short of disk space, whether the replica leads or follows.
  *
  * <p>That takes two snapshots: one finds the dead segments, and the next moves the log's start past them. Without new
- * entries the second writes nothing, and no third follows. *Confined to:* the thread of {@link NodeDisk}.
+ * entries, the second writes nothing, and no third follows. <em>Confined to:</em> the thread of {@link NodeDisk}.
  */
 final class Reclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
     private static final long SHORTEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
-    /** A large state is written less often. */
+    /** The pause after a snapshot, as a multiple of its duration, so that a large state is written less often. */
     private static final int PAUSE_PER_WORK = 10;
 
     private final RaftLog log;

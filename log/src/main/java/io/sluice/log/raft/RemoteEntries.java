@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Single entries of a log asked of other nodes, and given to them: what a replica needs that found one of its own
- * damaged.
+ * Fetches single log entries from other nodes, and serves them to other nodes. A replica uses this to repair a damaged
+ * entry.
  *
- * <p>They travel as a file request whose reader has the number {@value #READER}, which consensus never gives; the file
- * is the log's name, the offset the entry's index. An answer is term, type and body. *Confined to:* any thread but
- * event loops.
+ * <p>A request is one of JRaft's file requests with the reader id {@value #READER}, which JRaft never assigns. Its file
+ * name is the log's name, and its offset is the entry's index. A response contains the term, the type and the body.
+ * Safe for any thread, but fetching blocks, so event loops must not call it.
  */
 final class RemoteEntries implements AutoCloseable {
     static final long READER = -1;
@@ -51,12 +51,12 @@ final class RemoteEntries implements AutoCloseable {
                 factory.defaultJRaftClientConfigHelper(new RaftNodeOptions(transport, () -> false)));
     }
 
-    /** From now on others can have this log's entries from us. */
+    /** Starts to serve the entries of this log to other nodes. */
     void serve(String log, SegmentStore store) {
         stores.put(log, store);
     }
 
-    /** Answers another node. */
+    /** Returns the response to another node's request for an entry. */
     Message answer(GetFileRequest request) {
         SegmentStore store = stores.get(request.getFilename());
         try {
@@ -93,7 +93,7 @@ final class RemoteEntries implements AutoCloseable {
                 .toList();
     }
 
-    /** An entry as one of the other nodes has it, or null. */
+    /** Asks the other nodes for an entry, one after the other. Returns null if none of them supplies it. */
     @Nullable
     LogRecord fetch(String log, long index) {
         GetFileRequest request = GetFileRequest.newBuilder()

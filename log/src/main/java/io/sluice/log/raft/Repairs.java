@@ -13,10 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads of one log that put a damaged record right, with the help of the other replicas, before anyone sees it.
+ * Runs reads of one log. If a read finds a damaged record, this class repairs it from the other replicas and repeats
+ * the read.
  *
- * <p>What cannot be put right is thrown as before: on a node without others at once, else after the others were asked
- * for some time. *Confined to:* any thread but event loops; one repair at a time.
+ * <p>If the repair fails, the {@link DamagedLogException} is rethrown. A single node throws at once, and a cluster's
+ * node first asks the others for some time. Safe for any thread, but it blocks, so event loops must not call it.
+ * Repairs run one at a time.
  */
 final class Repairs {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
@@ -27,7 +29,7 @@ final class Repairs {
     private final String log;
     private final FileLayer files;
     private final RemoteEntries remote;
-    /** The others were asked in vain, so far: guarded by this. */
+    /** Whether the last fetch found the entry on no other node. Guarded by this object's lock. */
     private boolean notFound;
 
     Repairs(String log, FileLayer files, RemoteEntries remote) {
@@ -36,34 +38,34 @@ final class Repairs {
         this.remote = remote;
     }
 
-    /** Something that reads segments. */
+    /** An operation that reads segments. */
     interface Reading<T> {
         T read() throws IOException;
     }
 
-    /** Reads from files that no store has open yet. */
+    /** Runs a read of files that no store has opened yet. */
     <T> T reading(Reading<T> reading) throws IOException {
         return reading(reading, damage -> RecordRepair.repairClosed(files, damage, this::fetch));
     }
 
-    /** An entry of an open store, or null when it is not held. */
+    /** Reads an entry of an open store. Returns null if the store does not have it. */
     @Nullable
     LogRecord entry(SegmentStore store, EntryReading reading) throws IOException {
         return reading(store, () -> Optional.ofNullable(reading.read())).orElse(null);
     }
 
-    /** Something that reads an entry. */
+    /** An operation that reads one entry. */
     interface EntryReading {
         @Nullable
         LogRecord read() throws IOException;
     }
 
-    /** Reads from an open store, or makes it take segments of a snapshot. */
+    /** Runs a read of an open store, or its adoption of a snapshot's segments. */
     <T> T reading(SegmentStore store, Reading<T> reading) throws IOException {
         return reading(reading, damage -> store.repair(damage, this::fetch));
     }
 
-    /** How a damaged record is put right. */
+    /** Tries to repair a damaged record, and returns whether the read should be repeated. */
     private interface Repair {
         boolean run(DamagedLogException damage) throws IOException;
     }

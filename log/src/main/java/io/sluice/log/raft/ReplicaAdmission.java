@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of a replica that wants to join: with each question of the replica it takes the next step, so that
- * a new leader goes on where the last one stopped, and nothing of it is kept.
+ * Admits replicas to a Raft group, on the leader. Each query of a joining replica triggers the next step, which is
+ * derived from the current members. So a new leader continues where the previous one stopped, without stored state.
  *
- * <p>Without a vote first; with one, in the place of the old incarnation, once it has caught up. Only
- * nodes that are members already, under an older incarnation, or that are {@linkplain RaftMembership#expect expected}
- * are let in. Safe for any thread.
+ * <p>A replica joins as a learner. Once it has caught up, it becomes a voter in place of its old incarnation. A node is
+ * admitted only if it is a member under an older incarnation, or is {@linkplain RaftMembership#expect expected}. Safe
+ * for any thread.
  */
 final class ReplicaAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAdmission.class);
@@ -31,10 +31,10 @@ final class ReplicaAdmission {
     private final RaftMembership membership;
     private final Supplier<String> leader;
     private final AtomicBoolean stepUnderWay = new AtomicBoolean();
-    /** Was seen in its place while no change was under way. */
+    /** The last candidate that was seen in its final role while no change was in progress. */
     private volatile @Nullable LogMember settled;
 
-    /** @param leader where it is, for an asker that was away while that node was added */
+    /** @param leader returns the leader's address, for a node that was down while the leader's node was added */
     ReplicaAdmission(RaftMembership membership, Supplier<String> leader) {
         this.membership = membership;
         this.leader = leader;
@@ -88,7 +88,7 @@ final class ReplicaAdmission {
         });
     }
 
-    /** The replica logs its progress itself. */
+    /** Returns whether the step only waits for the replica to catch up. The replica logs that progress itself. */
     private static boolean isCatchingUp(Throwable failure) {
         return failure.getCause() instanceof MembershipException refused
                 && refused.reason() == MembershipException.Reason.NOT_CAUGHT_UP;

@@ -7,10 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Says under which incarnation this folder's replica takes part in its group, and how far it has come with that.
+ * The file {@code replica} in a log's directory. It records the replica's incarnation, its stage of joining the group,
+ * and whether it has ever stored entries. With it, a start can detect that the replica has lost data.
  *
- * <p>*Invariants:* before it says that the replica may vote, the vote file is on disk, so a folder without one has lost
- * it.
+ * <p><em>Invariant:</em> the vote file is on disk before this file allows the replica to vote. So a voter's directory
+ * without a vote file has lost it.
  */
 final class ReplicaFile {
     static final int FIRST_INCARNATION = 1;
@@ -19,7 +20,7 @@ final class ReplicaFile {
     private final FileLayer files;
     private final Path folder;
     private final SmallFile file;
-    /** What is on disk. */
+    /** The content of the file on disk. */
     private Replica replica = new Replica(Stage.NONE, 0);
 
     private boolean hasEntries;
@@ -30,22 +31,22 @@ final class ReplicaFile {
         this.file = new SmallFile(files, folder.resolve("replica"));
     }
 
-    /** How far a replica has come. */
+    /** How far a replica has progressed in joining its group. */
     enum Stage {
-        /** There is nothing of the log here. */
+        /** This node has no data of the log. */
         NONE,
-        /** Ready to form the group: has never voted, and never had an entry. */
+        /** The replica is ready to form the group. It has never voted, and has never had an entry. */
         FORMING,
-        /** Follows, or soon will; has a vote only once the group has given it one. */
+        /** The replica follows, or soon will. It votes only once the group has made it a voter. */
         JOINING,
-        /** Was there when the group was formed, or was given its vote later. */
+        /** The replica took part in forming the group, or has finished joining it. */
         MEMBER
     }
 
-    /** What the file says. */
+    /** The stage and the incarnation that the file records. */
     record Replica(Stage stage, int incarnation) {}
 
-    /** For other nodes; a file that cannot be read counts as an existing replica. */
+    /** Returns the stage to report to other nodes. An unreadable file counts as an existing replica. */
     Stage stage() {
         try {
             ByteBuffer saved = file.read();
@@ -58,14 +59,18 @@ final class ReplicaFile {
         }
     }
 
-    /** @throws IOException when what a member must have is gone */
+    /**
+     * Reads the file, and checks it against the directory's other files.
+     *
+     * @throws IOException if the replica has lost its vote file or its entries
+     */
     synchronized Replica read() throws IOException {
         ByteBuffer saved = file.read();
         boolean hasVote = files.exists(vote());
         boolean hasSegments = !files.list(folder.resolve("segments")).isEmpty();
         if (saved == null) {
             if (hasVote) {
-                // Of a release that knew no incarnations.
+                // The directory was written by a release without incarnations.
                 hasEntries = hasSegments;
                 return write(Stage.MEMBER, FIRST_INCARNATION);
             }
@@ -116,7 +121,8 @@ final class ReplicaFile {
     }
 
     /**
-     * There are entries on disk; before the first one counts this is noted, so that a folder without any has lost them.
+     * Records that the replica has stored entries. This happens before the first entry is acknowledged, so that a later
+     * start can detect that all entries are lost.
      */
     synchronized void noteEntries() throws IOException {
         if (!hasEntries) {

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Calls that have begun and not returned. Safe for any thread. */
+/** Tracks the calls that are running, so that the health check can detect one that hangs. Safe for any thread. */
 final class RunningCalls {
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
@@ -37,7 +37,7 @@ final class RunningCalls {
         });
     }
 
-    /** 0 if none runs. */
+    /** Returns the age of the oldest running call, or 0 if there is none. */
     long oldestMs() {
         long nowNs = System.nanoTime();
         return TimeUnit.NANOSECONDS.toMillis(

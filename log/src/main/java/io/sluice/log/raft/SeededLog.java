@@ -18,10 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@link LogSeed} in segment files.
+ * Implements {@link LogSeed} by writing the same entries into the segment store of each replica.
  *
- * <p>All entries are of term 1, in which no leader is ever elected. The first one names the members: JRaft takes
- * those that a log is opened with only if it is empty.
+ * <p>All entries have term 1, in which no leader is ever elected. The first entry names the members, because JRaft uses
+ * the initial configuration in its options only for an empty log.
  */
 public final class SeededLog implements LogSeed {
     private static final long TERM = 1;
@@ -34,13 +34,13 @@ public final class SeededLog implements LogSeed {
     private long batchBytes;
     private long lastIndex;
 
-    /** @param folders one for each replica; none of them has a log yet */
+    /** @param directories one for each replica; none of them may contain a log yet */
     public SeededLog(List<Path> folders, LogMembers members, int segmentBytes) throws IOException {
         this.folders = List.copyOf(folders);
         for (Path folder : folders) {
-            // A spare segment that cannot be prepared shows in the append that needs it.
-            stores.add(SegmentStore.open(
-                    files, folder.resolve("segments"), new SegmentOptions(segmentBytes, 0, 0), failure -> {}));
+            // Background failures are ignored: if a spare segment cannot be prepared, the append that needs it fails.
+            SegmentOptions options = new SegmentOptions(segmentBytes, /* spareSegments= */ 0, /* tailCacheBytes= */ 0);
+            stores.add(SegmentStore.open(files, folder.resolve("segments"), options, failure -> {}));
         }
         Configuration founders = Peers.configuration(members);
         LogEntry first = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);

@@ -24,17 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's log as an index range over a {@link SegmentStore}: truncating moves the range, bodies stay until nothing pins
- * them.
+ * Implements JRaft's log storage as an index range of a {@link SegmentStore}. Truncating the prefix only moves the
+ * range. The entries stay on disk until nothing pins them.
  *
- * <p>Any failure ends the node: after a failed write or force nothing is known about what is on disk, and an entry that
- * cannot be read cannot be applied. *Confined to:* changes on JRaft's log thread, reads from any.
+ * <p>Any failure ends the node: after a failed write or fsync the content of the disk is unknown, and an entry that
+ * cannot be read cannot be applied. <em>Confined to:</em> JRaft's log thread for changes. Any thread may read.
  */
 final class SegmentLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLogStorage.class);
     private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    /** An append that starts a segment also forces the last one's seal, the new header, and the folder. */
+    /** An append that starts a segment also fsyncs the previous segment's seal, the new header, and the directory. */
     private static final int FORCES_AT_A_START = 4;
 
     private final SegmentStore store;
@@ -45,21 +45,21 @@ final class SegmentLogStorage implements LogStorage {
     private final AtomicLong writingNs = new AtomicLong();
     private volatile WriteListener listener = (tookNs, bytes) -> {};
 
-    /** Whose log this is. */
+    /** The callbacks to the log that owns this storage. */
     interface Owner {
         /**
-         * Up to it, entries that are read here are the committed ones: those of our log that were applied, or those of
-         * an installed snapshot.
+         * Returns the index up to which the store's entries are known to be committed. These are the entries that were
+         * applied from this replica's log, or that came with an installed snapshot.
          */
         long appliedEntryIndex();
 
-        /** Entries are on disk, and their append has not returned yet. */
+        /** Called after entries are on disk, before their append returns. */
         void appended() throws IOException;
 
         void truncatedPrefix();
     }
 
-    /** @param appends times each write and force */
+    /** @param appends times each write with its fsync */
     SegmentLogStorage(SegmentStore store, Repairs repairs, FatalOnce fatal, Owner owner, Meters.Timer appends) {
         this.store = store;
         this.repairs = repairs;
@@ -230,7 +230,7 @@ final class SegmentLogStorage implements LogStorage {
         }
     }
 
-    /** Something that alters the store. */
+    /** An operation that changes the store. */
     private interface Change {
         void run() throws IOException;
     }

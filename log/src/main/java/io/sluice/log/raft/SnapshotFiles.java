@@ -8,13 +8,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files that a machine wrote for a snapshot. */
+/** Finds the directories of a log's snapshots, and fsyncs their files. */
 public final class SnapshotFiles {
     private static final String SNAPSHOT_PREFIX = "snapshot_";
 
     private SnapshotFiles() {}
 
-    /** Forces a file or a folder. */
+    /** Fsyncs a file or a directory. */
     static void force(Path path) throws IOException {
         StandardOpenOption option = Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
         try (FileChannel channel = FileChannel.open(path, option)) {
@@ -22,7 +22,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** Forces every file and folder below one; returns the files' names relative to it. */
+    /** Fsyncs a directory and everything below it. Returns the relative names of the files. */
     static List<String> forceAll(Path folder) throws IOException {
         List<Path> all;
         try (Stream<Path> walk = Files.walk(folder)) {
@@ -41,7 +41,7 @@ public final class SnapshotFiles {
         return log.resolve("snapshots").resolve(SNAPSHOT_PREFIX + index);
     }
 
-    /** 0 if the log has no snapshot. */
+    /** Returns the index of the log's newest snapshot, or 0 if it has none. */
     public static long newestIndex(Path log) throws IOException {
         Path folder = log.resolve("snapshots");
         if (!Files.isDirectory(folder)) {

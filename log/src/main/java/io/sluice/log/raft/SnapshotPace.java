@@ -8,17 +8,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Lets so many snapshot bytes a second pass, at most one second's worth at once.
+ * A token bucket that limits the bytes per second with which snapshots are sent, received or written.
  *
- * <p>A sender must not wait, since its thread serves others too: it sends smaller parts. A receiver or writer waits, so
- * that its parts stay large at low rates, but at most a tenth of a second's worth.
+ * <p>A sender must not wait, because its thread also serves other requests. It is granted smaller parts instead, with a
+ * burst of one second's worth. A receiver or writer waits, so that its parts stay large at low rates. Its burst is a
+ * tenth of a second's worth.
  *
- * <p>*Confined to:* any thread (synchronized; does not wait inside).
+ * <p>Safe for any thread. No thread waits while it has the lock.
  */
 final class SnapshotPace implements SnapshotThrottle, WritePace {
     private static final double NS_PER_SECOND = 1e9;
     private static final int WAITER_BURSTS_PER_SECOND = 10;
-    /** What consensus asks for at a time. */
+    /** The number of bytes that JRaft requests at a time. */
     private static final long CHUNK_BYTES = 128 << 10;
 
     private final long bytesPerSecond;
@@ -65,8 +66,8 @@ final class SnapshotPace implements SnapshotThrottle, WritePace {
     }
 
     /**
-     * For who receives: grants what was asked for, after a while; of the listing, which is asked for as if it had 2 GB,
-     * no more than a chunk.
+     * Returns a throttle for a receiver, which waits and then grants the requested bytes. It grants at most one chunk,
+     * because JRaft requests a snapshot's list of files as if it had 2 GB.
      */
     SnapshotThrottle waiting() {
         return asked -> {
@@ -74,7 +75,7 @@ final class SnapshotPace implements SnapshotThrottle, WritePace {
             try {
                 TimeUnit.NANOSECONDS.sleep(takeNs(bytes));
             } catch (InterruptedException e) {
-                // The copy is being cancelled, which its own thread sees.
+                // The copy is being cancelled, and its thread handles the interrupt.
                 Thread.currentThread().interrupt();
             }
             return bytes;

@@ -8,10 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Serves the replicas that copy a snapshot, and knows when their reads have ended.
+ * Serves the file reads of replicas that copy a snapshot, and lets the store wait until the running reads have ended.
  *
- * <p>When JRaft gives a copy up, it deletes an old snapshot without waiting for a read that is under way. That read
- * must not see the next use of a recycled file. Safe for any thread.
+ * <p>When JRaft abandons a copy, it deletes an old snapshot without waiting for a running read. That read must not see
+ * the new content of a recycled file. Safe for any thread.
  */
 final class SnapshotReads extends GetFileRequestProcessor {
     private final ReentrantReadWriteLock reads = new ReentrantReadWriteLock();
@@ -30,7 +30,7 @@ final class SnapshotReads extends GetFileRequestProcessor {
         }
     }
 
-    /** Returns when the reads that are under way have ended. */
+    /** Blocks until the running reads have ended. */
     @SuppressWarnings("LockNotBeforeTry") // Getting the lock is all that is needed.
     void await() {
         reads.writeLock().lock();

@@ -6,22 +6,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Says when a log's next snapshot is due: after so many bytes of log or so much to replay, but later while a replica
- * still needs what it would cut off.
+ * Decides when a log's next snapshot is due: after a number of log bytes, or when a replay would take too long. It
+ * postpones the snapshot while a follower still needs entries that the snapshot would truncate.
  *
- * <p>A start replays the entries above the newest snapshot. Small entries and expensive commands take long to replay
- * before their bytes count, so the entries and their apply time have limits too. They double while the active segment
- * is not nearly full. They yield until the entries took ten times as long to apply as the newest snapshot took to
- * write: a large state is not written over and over.
+ * <p>A start replays the entries after the newest snapshot. Small entries and expensive commands make that replay long
+ * before the byte limit is reached, so the number of entries and their apply time have limits too. These limits double
+ * while the active segment is not nearly full. They apply only once the entries have taken ten times as long to apply
+ * as the newest snapshot took to write, so that a large state is not written too often.
  *
- * <p>Consensus keeps the entries above the snapshot before the newest one. So a replica that reads entries at or below
- * the newest one, or is being sent it, would be thrown back by the next: each time it gets there, what it needs next
- * would be gone. It waits until that replica is past it, or until {@code log.catchUpLogBytes} of log have come since; a
- * copy that is overtaken nevertheless keeps the segments that it has.
+ * <p>JRaft retains the entries after the second newest snapshot. The next snapshot would therefore set back a follower
+ * that reads entries at or below the newest snapshot, or is receiving that snapshot. Such a follower might never catch
+ * up. So the snapshot waits until the follower is past the newest one, or until {@code log.catchUpLogBytes} have been
+ * appended since. A copy that is overtaken nevertheless keeps the segments that it has received.
  *
- * <p>It counts plain bytes, since the machine applies these. A snapshot seals the active segment, whose rest
- * stays unused. Compressed entries fill few segments between two snapshots, so that rest would be a large share of the
- * disk. After such entries, the snapshot waits until the segment is nearly full, for at most half the ordinary
+ * <p>The rule counts uncompressed bytes, because the machine applies those. A snapshot seals the active segment, whose
+ * rest stays unused. Compressed entries fill few segments between two snapshots, so that rest would be a large share of
+ * the disk. After such entries, the snapshot waits until the segment is nearly full, for at most half the ordinary
  * distance.
  *
  * <p>Safe for any thread.
@@ -37,7 +37,7 @@ final class SnapshotRule {
 
     private static final int MIN_STOP_BYTES = 4 << 20;
 
-    /** Asked again after this part of the ordinary distance. */
+    /** A postponed snapshot is reconsidered this many times within the ordinary distance. */
     private static final int PARTS = 8;
 
     private final long snapshotLogBytes;
@@ -49,14 +49,14 @@ final class SnapshotRule {
     private long entryCount;
     private long applyNs;
     private long writeNs;
-    /** A replica was behind, so the next look is at these bytes or entries. */
+    /** While a snapshot is postponed, the bytes or entries at which the followers are checked again. */
     private long nextLookBytes;
 
     private long nextLookCount;
 
     /**
-     * @param lowestMissing first entry that a replica may not have yet; consensus tells it the term of the one before,
-     *     so that one is needed too
+     * @param lowestMissing returns the first entry that a follower may still lack. JRaft also sends the term of the
+     *     entry before it, so that entry is needed too
      */
     SnapshotRule(LogSettings settings, LongSupplier lowestMissing, BooleanSupplier isSegmentNearlyFull) {
         this.isSegmentNearlyFull = isSegmentNearlyFull;
@@ -71,10 +71,10 @@ final class SnapshotRule {
     }
 
     /**
-     * Counts an entry.
+     * Counts an applied entry.
      *
-     * @param entryNs how long it took to apply
-     * @param newestIndex of the newest snapshot
+     * @param entryNs how long the entry took to apply
+     * @param newestIndex the index of the newest snapshot
      * @return whether a snapshot should be taken now
      */
     synchronized boolean isDueAfter(int entryBytes, long entryNs, long newestIndex) {
@@ -105,7 +105,7 @@ final class SnapshotRule {
         return entryCount >= MIN_STOP_ENTRIES || bytes >= MIN_STOP_BYTES;
     }
 
-    /** A snapshot took so long to write. */
+    /** Records how long the newest snapshot took to write. */
     synchronized void written(long tookNs) {
         writeNs = tookNs;
     }
@@ -116,12 +116,12 @@ final class SnapshotRule {
                 && !isSegmentNearlyFull.getAsBoolean();
     }
 
-    /** Whether the snapshot after the newest one cuts off entries that a replica needs to get the missing one. */
+    /** Returns whether the next snapshot would truncate entries that a follower needs to receive its missing entry. */
     static boolean cutsOff(long missingIndex, long newestIndex) {
         return newestIndex > 0 && missingIndex - 1 <= newestIndex;
     }
 
-    /** Counting starts again. */
+    /** Resets the counters, because a snapshot is being taken. */
     synchronized void taken() {
         bytes = 0;
         hasCompressedEntries = false;

@@ -29,18 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a log's snapshots, one at a time, and says which segments nothing refers to any more.
+ * Takes and restores a log's snapshots, one at a time, and marks the segments that the state no longer refers to as
+ * dead.
  *
- * <p><b>Why releasing a segment is safe at any crash.</b> Which segments are dead is asked on the apply thread at the
- * very index N that the snapshot captures, of segments that end at or below N. They are marked dead only when snapshot
- * N is on disk under its final name. After a crash the state is rebuilt from N or a newer snapshot and the entries
- * above N. The state at N refers to nothing in those segments. An entry above N can refer to what the state refers to,
- * or to itself, so no later state refers to them either ("dead" never ends). And replay needs no entry of them: the
- * store gives a segment away only below the durable start of the Raft range, which JRaft moves after the snapshot is
- * saved, to the snapshot before it. The same holds right after a restore of N. {@link #restore} says why more is dead
- * then.
+ * <p><b>Why releasing a segment is safe at any crash.</b> The apply thread determines the dead segments at exactly the
+ * index N that the snapshot captures, among the segments that end at or below N. They are marked dead only when
+ * snapshot N is on disk under its final name. After a crash, the state is rebuilt from N or a newer snapshot, and from
+ * the entries above N. The state at N refers to nothing in those segments. An entry above N can refer only to itself,
+ * or to entries that the state refers to. So no later state refers to those segments either. A replay needs none of
+ * their entries: the store releases a segment only below the durable start of the Raft range. JRaft moves that start
+ * after the snapshot is saved, and only up to the previous snapshot. The same is true right after a restore of N.
+ * {@link #restore} explains why more segments are dead then.
  *
- * <p>*Confined to:* {@link #save}, {@link #applied}, {@link #restore} on the apply thread; the rest from any.
+ * <p><em>Confined to:</em> the apply thread for {@link #save}, {@link #applied} and {@link #restore}. Any thread may
+ * call the other methods.
  */
 final class Snapshots implements AutoCloseable {
     static final String STATE_FOLDER = "state";
@@ -67,7 +69,7 @@ final class Snapshots implements AutoCloseable {
     private @Nullable Waiting waiting;
     private volatile List<String> deadWhenSaved = List.of();
 
-    /** What all logs of a node share when they write snapshots. */
+    /** The throttle and the emergency space that all logs of a node share when they write snapshots. */
     record Disk(WritePace pace, HeldSpace held) {}
 
     Snapshots(String log, SegmentStore store, Repairs repairs, SnapshotRule rule, int relocateBelowPercent, Disk disk) {
@@ -85,7 +87,7 @@ final class Snapshots implements AutoCloseable {
         });
     }
 
-    /** @param snapshotStarter makes consensus take a snapshot and tell the closure */
+    /** @param snapshotStarter makes JRaft take a snapshot, and run the closure with the result */
     void start(Consumer<Closure> snapshotStarter) {
         starter = snapshotStarter;
     }
@@ -99,15 +101,15 @@ final class Snapshots implements AutoCloseable {
     }
 
     /**
-     * Up to it, whatever a restored state refers to is readable in segments of its snapshot: our own log cannot
-     * contradict it.
+     * Returns the index of the last restored snapshot, or 0. Up to that index, the snapshot's segments contain every
+     * entry that the state refers to, and supersede this replica's own log.
      */
     long coveredIndex() {
         Covered now = covered;
         return now == null ? 0 : now.index();
     }
 
-    /** A restored snapshot's segments: up to its index, nothing but them counts. */
+    /** The segments of a restored snapshot. Up to its index, only these segments are valid. */
     private record Covered(List<LinkedSegment> segments, long index) {}
 
     /** Counts an entry towards the next snapshot. */
@@ -115,7 +117,7 @@ final class Snapshots implements AutoCloseable {
         if (storedBytes < plainBytes) {
             rule.noteCompressedEntry();
         }
-        // Consensus applies a whole backlog before it saves, so one request covers all that become due meanwhile.
+        // JRaft applies a whole backlog before it saves, so one request covers all snapshots that become due meanwhile.
         if (rule.isDueAfter(plainBytes, applyNs, snapshotIndex) && !requested.getAndSet(true)) {
             var unused = take().exceptionally(failure -> {
                         LOG.warn("{}: snapshot not taken: {}", log, failure.getMessage());
@@ -125,7 +127,7 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    /** Takes a snapshot unless a start would replay next to nothing. Completes after one that is under way too. */
+    /** Takes a snapshot unless a start would replay very little. The future also waits for a running snapshot. */
     CompletableFuture<Void> takeBeforeStop() {
         if (rule.isDueAtStop()) {
             return take();
@@ -135,12 +137,12 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    /** The log closes. Consensus would wait for a snapshot that is being written, so that one is given up. */
+    /** Aborts the snapshot that is being written, because JRaft would wait for it when the log closes. */
     void abandon() {
         abandoned = true;
     }
 
-    /** Takes a snapshot after the one that is under way, if any. */
+    /** Takes a snapshot, after any running snapshot has ended. */
     synchronized CompletableFuture<Void> take() {
         newest = newest.handle((done, failure) -> null).thenCompose(previous -> takeNow());
         return newest;
@@ -150,7 +152,7 @@ final class Snapshots implements AutoCloseable {
         CompletableFuture<Void> future = new CompletableFuture<>();
         long before = snapshotIndex;
         thread.execute(() -> {
-            // Consensus makes the snapshot's folder and its meta file itself, and ends when it cannot.
+            // JRaft creates the snapshot's directory and meta file itself, and stops the replica if that fails.
             held.makeRoom();
             starter.accept(status -> saved(status, before, future));
         });
@@ -164,17 +166,20 @@ final class Snapshots implements AutoCloseable {
         }
         store.markDead(deadWhenSaved);
         synchronized (this) {
-            // JRaft moves the range's start past the snapshot before, on its log thread, after it told us.
+            // After this callback, JRaft's log thread moves the range's start past the previous snapshot.
             waiting = new Waiting(before, future);
         }
         truncated();
     }
 
-    /** The range's start may have moved. Any thread, also the one that appends: it does not wait for deletions. */
+    /**
+     * Called when the start of the Raft range may have moved. It does not wait for deletions, so any thread may call
+     * it, including the thread that appends.
+     */
     void truncated() {
         Covered installed = covered;
         if (installed != null) {
-            // Whatever our log held instead of a snapshot's entries is sealed, or cut down to its index, only now.
+            // Only now are the local entries that the snapshot supersedes sealed, or truncated to its index.
             store.keepOnly(installed.segments(), installed.index());
         }
         Waiting done;
@@ -188,7 +193,7 @@ final class Snapshots implements AutoCloseable {
         store.afterMaintenance(() -> done.future().complete(null));
     }
 
-    /** A saved snapshot that is complete once the range starts after the one before it. */
+    /** A saved snapshot whose future completes once the range starts after the previous snapshot. */
     private record Waiting(long before, CompletableFuture<Void> future) {}
 
     void save(LogStateMachine machine, SnapshotWriter writer, Closure done) {
@@ -232,7 +237,7 @@ final class Snapshots implements AutoCloseable {
                 return new Status(RaftError.EBUSY, "snapshot of %s: the log closes", log);
             }
             if (held.isDiskFull()) {
-                // Not EIO, which ends the node: the log is whole without this snapshot, and consumers can go on.
+                // EIO would end the node. The log is complete without this snapshot, and consumers can continue.
                 LOG.warn("{}: snapshot not written, because the disk is full", log);
                 return new Status(RaftError.EBUSY, "snapshot of %s: the disk is full", log);
             }
@@ -249,12 +254,12 @@ final class Snapshots implements AutoCloseable {
     }
 
     /**
-     * Replaces the machine's state by a durable snapshot's, taken here or installed by the leader.
+     * Replaces the machine's state with that of a durable snapshot, which this replica took or the leader sent.
      *
-     * <p>The snapshot's segments hold everything that its state refers to; those that are not here yet become ours. So
-     * whatever ends at or below its index and is not one of them is dead, even where the state refers to the same
-     * entries: our log may have held other ones at these indexes. Once consensus has discarded our log, this holds for
-     * the active segment too ({@link #truncated}).
+     * <p>The snapshot's segments contain every entry that its state refers to, and the store adopts those that it
+     * lacks. So every other segment that ends at or below the snapshot's index is dead, even if the state refers to its
+     * indexes: the local log may have had other entries at these indexes. Once JRaft has discarded the local log, this
+     * applies to the active segment too ({@link #truncated}).
      */
     void restore(LogStateMachine machine, Path snapshot, long index) throws IOException {
         List<LinkedSegment> linked = PinnedSegments.read(snapshot);
@@ -264,7 +269,8 @@ final class Snapshots implements AutoCloseable {
                 return true;
             });
         }
-        // The log below it goes next: one that was copied from the leader has to be on disk, names too.
+        // The log below the snapshot is discarded next. So a copied snapshot must be durable first, with its file
+        // names.
         SnapshotFiles.forceAll(snapshot);
         machine.restore(snapshot.resolve(STATE_FOLDER));
         if (linked != null) {

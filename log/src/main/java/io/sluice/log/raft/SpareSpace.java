@@ -10,17 +10,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the space of all logs' spare files back: in small steps what no log needs, and at once what the disk needs
- * (ADR 0221). Safe for any thread.
+ * Frees the disk space of all logs' spare files. Surplus files are freed in small steps, but files are deleted at once
+ * when the disk is short of space (ADR 0221). Safe for any thread.
  */
 final class SpareSpace {
-    /** The file system frees and discards so much without delaying the logs' forces. */
+    /** The file system can free and discard this many bytes without delaying the logs' fsyncs. */
     static final long STEP_BYTES = 8 << 20;
 
     static final long STEP_PAUSE_MS = 250;
     private static final Logger LOG = LoggerFactory.getLogger(SpareSpace.class);
 
-    /** Spares go well before the reserve is reached, since some file systems show freed space late. */
+    /**
+     * Spare files are deleted well before the reserve is reached, because some file systems report freed space late.
+     */
     private static final long MAX_MARGIN_BYTES = 1 << 30;
 
     private final long reserveBytes;
@@ -40,7 +42,10 @@ final class SpareSpace {
         return logs.stream().mapToLong(SpareFiles::bytes).sum();
     }
 
-    /** Call it once a second. Returns whether less than the reserve is free even without spare files. */
+    /**
+     * Ages the spare files, and deletes some if the disk is short of space. Call it once a second. Returns whether less
+     * than the reserve is free even without spare files.
+     */
     boolean look() {
         logs.removeIf(SpareFiles::isClosed);
         logs.forEach(log -> attempt(log, files -> {

@@ -5,17 +5,20 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** Lets a node start on a full disk: it writes small files before its logs are open and can give their spares up. */
+/**
+ * Frees space so that a node can start on a full disk. A node writes some small files before its logs are open, and
+ * only open logs delete their spare files.
+ */
 public final class StartupSpace {
-    /** Some file systems show freed space late, and the start must not give up all that is held. */
+    /** Limits the freed space. Some file systems report it late, and a start must not use up the emergency space. */
     private static final int MAX_STEPS = 8;
 
     private StartupSpace() {}
 
-    /** Call it with the data folder locked. */
+    /** Deletes spare files or shrinks the emergency space if the disk is full. The data directory must be locked. */
     public static void make(Path folder) {
         File file = folder.toFile();
-        // A file system that does not tell has a size of 0.
+        // A file system that does not report its space has a total size of 0.
         make(folder, () -> file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace());
     }
 

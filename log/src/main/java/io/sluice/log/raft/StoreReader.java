@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** {@link LogReader} over a segment store. */
+/** Implements {@link LogReader} on a segment store, and repairs the damaged entries that it reads. */
 record StoreReader(SegmentStore store, Repairs repairs) implements LogReader {
     @Override
     public @Nullable ByteBuffer cached(long index) {

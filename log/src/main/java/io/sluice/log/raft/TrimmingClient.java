@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 /**
- * Fetches the files of one copy of a snapshot, and ends each segment at its seal. The leader takes no part in that, so
- * it may be of any release. JRaft's copier calls only the two methods that are overridden. Safe for any thread.
+ * Fetches the files of one copy of a snapshot, and stops each segment's transfer at its seal. The leader is not
+ * involved, so it may run any release. JRaft's copier calls only the two overridden methods. Safe for any thread.
  */
 final class TrimmingClient extends DefaultRaftClientService {
     private final RaftClientService leaders;
@@ -56,7 +56,7 @@ final class TrimmingClient extends DefaultRaftClientService {
         });
     }
 
-    /** Makes a file that was fetched into this folder whole. Call it before the snapshot lists the file. */
+    /** Restores the size and the trailer of a fetched segment. Call it before the snapshot lists the file. */
     void complete(Path folder, String name) throws IOException {
         ArrivingSegment segment = arriving.remove(name);
         if (segment != null) {

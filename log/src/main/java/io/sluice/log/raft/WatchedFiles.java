@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Files whose operations are noted while they run, so that one that hangs is seen. Safe for any thread. */
+/**
+ * A file layer that tracks its running operations, so that the health check detects one that hangs. Safe for any
+ * thread.
+ */
 record WatchedFiles(FileLayer files, RunningCalls calls) implements FileLayer {
     @Override
     public LogFile open(Path file, boolean writable) throws IOException {

@@ -27,13 +27,17 @@ import java.util.List;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 
-/** {@link OfflineLog} over a segment store in a scratch folder. */
+/** Implements {@link OfflineLog} on a segment store in a scratch directory. */
 public final class WorkingLog implements OfflineLog {
-    /** Former members may have held further elections. Their terms must stay below those of the new members. */
+    /**
+     * Is added to the term of new replicas. Former members may have run further elections, and their terms must stay
+     * below those of the new members.
+     */
     private static final long TERM_GAP = 1_000;
 
-    /** Nothing is appended, and existing segments tell their own size. */
-    private static final SegmentOptions NO_APPENDS = new SegmentOptions(64 << 10, 0, 0);
+    /** The segment size does not matter: nothing is appended, and existing segments record their own size. */
+    private static final SegmentOptions NO_APPENDS =
+            new SegmentOptions(/* segmentBytes= */ 64 << 10, /* spareSegments= */ 0, /* tailCacheBytes= */ 0);
 
     private final SegmentStore store;
     private final Path state;
@@ -107,7 +111,7 @@ public final class WorkingLog implements OfflineLog {
             }
         }
         store.adopt(linked, scratch);
-        // Without the entries that the snapshot supersedes.
+        // Drop the entries that the snapshot supersedes.
         if (store.lastIndex() < index) {
             store.truncatePrefix(index + 1);
         }
@@ -115,7 +119,7 @@ public final class WorkingLog implements OfflineLog {
     }
 
     private static SegmentStore openStore(Path log) throws IOException {
-        // Its background work only prepares and deletes spare files.
+        // Background failures are ignored, because that work only prepares and deletes spare files.
         return SegmentStore.open(FileLayer.disk(), log.resolve(PinnedSegments.FOLDER), NO_APPENDS, failure -> {});
     }
 

@@ -1,5 +1,6 @@
 /**
- * The replicated log on JRaft: storage, state machine and node. The only package, beside {@code rpc}, that names JRaft.
+ * Implements the replicated log on JRaft: its storage, snapshots, membership and node. Only this package and
+ * {@code rpc} use JRaft.
  */
 @NullMarked
 package io.sluice.log.raft;

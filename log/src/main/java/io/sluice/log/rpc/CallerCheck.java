@@ -11,13 +11,14 @@ import io.vertx.core.net.NetSocket;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that the caller on one connection means this node.
+ * Checks that the caller on an incoming Raft connection intended to reach this node.
  *
- * <p>A caller says so in its {@link RpcGreeting}. A release before format 7 sends none, and without TLS it does not
- * notice a wrong node, so this node has to end the connection. <em>Confined to:</em> the socket's event loop.
+ * <p>A caller names the intended node in its {@link RpcGreeting}. A release before format 7 sends no greeting, and
+ * without TLS it cannot detect a wrong node, so this node must close the connection. <em>Confined to:</em> the socket's
+ * event loop.
  */
 final class CallerCheck {
-    /** JRaft's name, in every request that has it, for the replica that is called. */
+    /** The field in which JRaft's requests name the called replica. Some requests lack it. */
     private static final String CALLED = "peer_id";
 
     private static final long UNCHECKED_NS = TimeUnit.SECONDS.toNanos(5);
@@ -34,9 +35,9 @@ final class CallerCheck {
     }
 
     /**
-     * Returns whether the frame is a request to serve.
+     * Returns whether the frame is a request to serve. A greeting is answered here, and is not served.
      *
-     * @throws RefusedPeerException when it names another node
+     * @throws RefusedPeerException if the request is addressed to another node
      */
     boolean admits(RpcFrame frame) {
         if (accepted || refused) {
@@ -50,7 +51,8 @@ final class CallerCheck {
         String refusal = transport.self().refusal(greeting);
         accepted = refusal.isEmpty();
         refused = !accepted;
-        // The caller closes a refused connection when it has read the cause. Otherwise Newcomers does.
+        // The caller closes a refused connection once it has read the cause. Otherwise the connection times out as
+        // unverified.
         var unused = new RpcFrame(
                         transport.clusterId(), frame.requestId(), true, BytesValue.of(ByteString.copyFromUtf8(refusal)))
                 .writeTo(socket);
@@ -65,8 +67,9 @@ final class CallerCheck {
     }
 
     /**
-     * {@link PeerCalls} and the reads of a snapshot name no called node. Closing their connection makes the caller look
-     * the name up again. Any thread may call it.
+     * Closes an unchecked connection after a few seconds, if this response could have come from the wrong node.
+     * {@link PeerCalls} and the reads of a snapshot do not name the called node. Closing their connection makes the
+     * caller resolve the name again. Any thread may call this method.
      */
     void responded(Message response) {
         boolean mayBeWrong = response instanceof BytesValue

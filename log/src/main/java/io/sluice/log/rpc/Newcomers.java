@@ -8,10 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Connections that have not sent one whole request of our cluster yet: few, and not for long.
+ * Limits the number and the lifetime of incoming connections that have not yet sent a complete request of this cluster.
  *
- * <p>When there are too many the oldest goes, not the newest: a node proves itself at once, a stranger who holds
- * connections open doesn't. Safe for any thread.
+ * <p>If there are too many, the oldest is closed. A real node sends its first request at once, so idle connections of
+ * unknown callers cannot lock it out. Safe for any thread.
  */
 final class Newcomers {
     static final int MAX_COUNT = 256;
@@ -40,7 +40,7 @@ final class Newcomers {
         }
     }
 
-    /** It proved itself, or is closed; whether it was one. */
+    /** Stops tracking a connection that has sent a request or has closed. Returns whether it was tracked. */
     synchronized boolean remove(NetSocket socket) {
         Long timer = timers.remove(socket);
         if (timer != null) {

@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions of our own between nodes, over the transport of Raft: the length of the asker's id in a byte, the id, and
- * what it asks. A caller with another id than that of its certificate is refused, as in consensus. *Confined to:* any
- * thread; answers are made on the executor given.
+ * Sends and serves Sluice's own queries and one-way notices between nodes, over Raft's transport. A message has one
+ * byte with the length of the sender's id, then the id, and then the payload. As for Raft's messages, a sender whose id
+ * differs from that in its certificate is refused. Safe for any thread. Responses are created on the given executor.
  */
 public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable {
     static final String MESSAGE = BytesValue.class.getName();
 
-    /** Begins a notice, where a question has its version. */
+    /** The first byte of a notice. A query has its version in that position. */
     private static final ByteString NOTICE = ByteString.copyFromUtf8("N");
 
     private static final long NOTICE_TIMEOUT_MS = 2_000;
@@ -34,7 +34,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
     private volatile BiConsumer<String, ByteString> notices = (sender, notice) -> {};
     private volatile Consumer<String> disconnects = sender -> {};
 
-    /** @param answerer makes the answer to a node's question; it must not wait for anything */
+    /** @param answerer creates the response to a node's query; it must not block */
     public PeerCalls(
             String self,
             RpcTransport transport,
@@ -47,7 +47,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
         client.use(() -> transport);
     }
 
-    /** Asks a node; fails when it cannot be reached or does not answer in time. */
+    /** Sends a query to a node. The future fails if the node is unreachable or does not respond in time. */
     public CompletableFuture<ByteString> ask(String node, ByteString question, long timeoutMs) {
         return call(node, question, timeoutMs, executor);
     }
@@ -84,7 +84,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
         return answer;
     }
 
-    /** The node that a question says it comes from. */
+    /** Returns the sender's id, as the message states it. */
     static String asker(BytesValue question) {
         ByteString asked = question.getValue();
         int length = asked.isEmpty() ? -1 : asked.byteAt(0);
@@ -123,7 +123,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
         client.shutdown();
     }
 
-    /** Completes the asker's future. */
+    /** Completes the future of a query with its response. */
     private record Answer(CompletableFuture<ByteString> future, Executor executor) implements InvokeCallback {
         @Override
         public void complete(@Nullable Object result, @Nullable Throwable failure) {

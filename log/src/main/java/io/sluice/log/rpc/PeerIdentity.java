@@ -10,16 +10,18 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * The node at the other end of a connection, as its certificate says; unknown without TLS.
+ * The node at the other end of a connection, according to its certificate. Without TLS, the node is unknown and all
+ * checks pass.
  *
- * <p>A certificate of our CA is not enough: who holds the one of {@code n2} must not vote or replicate as {@code n1}.
+ * <p>A certificate from the cluster's CA is not enough: the owner of the certificate of {@code n2} must not vote or
+ * replicate as {@code n1}.
  *
- * @param nodeId empty without TLS
+ * @param nodeId the id in the certificate, or empty without TLS
  */
 record PeerIdentity(String nodeId) {
     private static final PeerIdentity UNKNOWN = new PeerIdentity("");
 
-    /** JRaft's name, in every request that has it, for the replica that sends. */
+    /** The field in which JRaft's requests name the sending replica. Some requests lack it. */
     private static final String SENDER = "server_id";
 
     /** @throws RefusedPeerException over TLS, when the certificate names no node */
@@ -41,7 +43,7 @@ record PeerIdentity(String nodeId) {
         }
     }
 
-    /** @throws RefusedPeerException when this is another node than the one that was called */
+    /** @throws RefusedPeerException if the peer is not the node that was called */
     void mustBe(String calledId) {
         if (!nodeId.isEmpty() && !nodeId.equals(calledId)) {
             throw new RefusedPeerException(
@@ -49,7 +51,7 @@ record PeerIdentity(String nodeId) {
         }
     }
 
-    /** @throws RefusedPeerException when the request says that it comes from another node */
+    /** @throws RefusedPeerException if the request names another node as its sender */
     void mustHaveSent(Message request) {
         if (nodeId.isEmpty()) {
             return;

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what each peer appends to each group in the order in which it came, whatever connections it came over. Safe for
- * any thread.
+ * Serves the append requests of each peer and Raft group on one thread, in the order of their arrival, across
+ * connections. It refuses requests while the replica has too many unapplied entries. Safe for any thread.
  *
- * <p>JRaft would keep the answers in that order too, by numbers that it takes away when a connection closes: one that
- * is answered after that, since the disk was slow, holds up the answers of the next connection for minutes. The leader
- * puts answers in order itself.
+ * <p>JRaft's own ordering also orders the responses, by sequence numbers that it discards when a connection closes. If
+ * a slow disk delays a response beyond that close, the responses on the next connection are blocked for minutes. The
+ * leader reorders responses itself, so this class does not.
  */
 final class PeerOrder implements AutoCloseable {
     private static final int MAX_COUNT = 4_096;
@@ -34,9 +34,9 @@ final class PeerOrder implements AutoCloseable {
     private record Line(ExecutorService thread, UnappliedEntries unapplied) {}
 
     /**
-     * Has a request served, or refused for now.
+     * Queues a request, and later runs either {@code serve} or, if the replica is too far behind, {@code busy}.
      *
-     * @param otherwise for groups that are not open here: they refuse it
+     * @param otherwise serves the request if its group is not open on this node; JRaft then refuses it
      */
     void run(AppendEntriesRequest request, Executor otherwise, Runnable serve, Runnable busy) {
         Pair pair = new Pair(request.getGroupId(), request.getServerId());
@@ -59,14 +59,15 @@ final class PeerOrder implements AutoCloseable {
         return new Line(thread(), unappliedByGroup.computeIfAbsent(pair.group(), none -> new UnappliedEntries()));
     }
 
-    /** Whether requests of this peer for this group have been served. */
+    /** Returns whether requests of this peer for this group have been served. */
     boolean serves(AppendEntriesRequest request) {
         return lines.containsKey(new Pair(request.getGroupId(), request.getServerId()));
     }
 
     /**
-     * The connection over which a leader sent this request has closed, as when its process ends. The replica's election
-     * timer starts anew, and so is due just after the leader's time is up. Else that may be a whole period later.
+     * Restarts the replica's election timer, because the connection on which its leader sent this request has closed,
+     * as when the leader's process ends. The timer then fires just after the leader's lease expires. Otherwise it could
+     * fire a whole period later.
      */
     void closed(AppendEntriesRequest request) {
         Line line = lines.get(new Pair(request.getGroupId(), request.getServerId()));
@@ -84,12 +85,12 @@ final class PeerOrder implements AutoCloseable {
         try {
             return replica.getLastAppliedLogIndex();
         } catch (IllegalStateException closing) {
-            // It holds nothing more, and refuses the request itself.
+            // The replica is closing, and refuses the request itself.
             return Long.MAX_VALUE;
         }
     }
 
-    /** Null unless it is open on this node. */
+    /** Returns the replica to which the request is addressed, or null if it is not open on this node. */
     private static @Nullable Node replica(AppendEntriesRequest request) {
         PeerId id = new PeerId();
         return id.parse(request.getPeerId()) ? NodeManager.getInstance().get(request.getGroupId(), id) : null;

@@ -1,6 +1,6 @@
 package io.sluice.log.rpc;
 
-/** What came over a connection is no message that we take; the connection is closed for it. */
+/** Thrown if a peer has the wrong identity or sends an invalid message. The connection is then closed. */
 final class RefusedPeerException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

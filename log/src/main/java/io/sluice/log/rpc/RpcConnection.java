@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a peer and the requests that wait for its answers. *Confined to:* {@link #send} and {@link #close}
- * from any thread.
+ * An outgoing connection to a peer, which matches responses to the pending requests and times them out. Any thread may
+ * call {@link #send} and {@link #close}.
  */
 final class RpcConnection {
     private static final Logger LOG = LoggerFactory.getLogger(RpcConnection.class);
@@ -79,7 +79,7 @@ final class RpcConnection {
         });
     }
 
-    /** The last entry that the peer has acknowledged. Heartbeats count, so it is known in an idle log too. */
+    /** Returns the last entry that the peer has acknowledged. Heartbeats count, so it is known in an idle log too. */
     long storedIndex() {
         return storedIndex;
     }
@@ -98,7 +98,7 @@ final class RpcConnection {
             transport.vertx().setTimer(SpareFollower.WAIT_MS, due -> {
                 flushDue.set(false);
                 ChannelHandlerContext channel = VertxSockets.handlerContext(socket);
-                // As a task, since writes that rely on this flush may still be among the tasks.
+                // Flush in a task, because writes that rely on this flush may still be queued as tasks.
                 channel.executor().execute(channel::flush);
             });
         }
@@ -106,9 +106,9 @@ final class RpcConnection {
     }
 
     /**
-     * A peer that is frozen or cut off delays all requests to it, also the copy of a snapshot, until the system closes
-     * the connection after many minutes. Consensus sends several requests a second, and a live peer answers some of
-     * them.
+     * Closes the connection if the peer has stopped responding. A hung or unreachable peer would delay all requests,
+     * including the copy of a snapshot, until TCP gives up after many minutes. JRaft sends several requests a second,
+     * and a live peer responds to some of them.
      */
     private void closeIfSilent() {
         long nowNs = System.nanoTime();
@@ -150,6 +150,6 @@ final class RpcConnection {
         socket.close();
     }
 
-    /** A request without its answer. */
+    /** A request that waits for its response. */
     private record Waiting(InvokeCallback callback, long timer, long lastIndex) {}
 }

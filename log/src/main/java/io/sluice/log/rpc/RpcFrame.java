@@ -23,10 +23,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 
 /**
- * One message between nodes:
- * {@code u32 length, u64 clusterId, u64 requestId, u8 isResponse, u8 nameLength, name, protobuf}.
+ * One message between nodes, with the layout {@code u32 length, u64 clusterId, u64 requestId, u8 isResponse, u8
+ * nameLength, name, protobuf}.
  *
- * <p>The name is of a class that JRaft's own message table knows, or of the one for {@link PeerCalls}; any other name
+ * <p>The name is that of a class in JRaft's message table, or of the class that {@link PeerCalls} uses. Any other name
  * is refused.
  */
 record RpcFrame(long clusterId, long requestId, boolean isResponse, Message message) {
@@ -34,19 +34,19 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
     private static final int REST_BYTES = Long.BYTES + 2;
     static final int FIXED_BYTES = Long.BYTES + REST_BYTES;
 
-    /** Encodes it at once into the buffer from which the system sends. Frames of one thread keep their order. */
+    /** Encodes the frame directly into an I/O buffer, and sends it. The frames of one thread keep their order. */
     ChannelFuture writeTo(NetSocket socket) {
         ChannelHandlerContext channel = VertxSockets.handlerContext(socket);
         return channel.writeAndFlush(encode(channel.alloc()::ioBuffer));
     }
 
-    /** As {@link #writeTo}, but it leaves only with the next flush. */
+    /** As {@link #writeTo}, but the frame is sent only with the next flush. */
     ChannelFuture queueFor(NetSocket socket) {
         ChannelHandlerContext channel = VertxSockets.handlerContext(socket);
         return channel.write(encode(channel.alloc()::ioBuffer));
     }
 
-    /** @param buffers makes a buffer of so many bytes */
+    /** @param buffers allocates a buffer of the given size */
     ByteBuf encode(IntFunction<ByteBuf> buffers) {
         byte[] name = message.getClass().getName().getBytes(StandardCharsets.US_ASCII);
         int messageBytes = message.getSerializedSize();
@@ -65,7 +65,7 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
         return frame.writerIndex(Integer.BYTES + length);
     }
 
-    /** @param rest what follows the cluster id; the frame may refer to it */
+    /** @param rest the bytes after the cluster id; the frame may keep a reference to them */
     static RpcFrame decode(long clusterId, byte[] rest) {
         int nameLength = Byte.toUnsignedInt(rest[REST_BYTES - 1]);
         String name = new String(rest, REST_BYTES, nameLength, StandardCharsets.US_ASCII);
@@ -88,11 +88,11 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
                 : ProtobufMsgFactory.newMessageByJavaClassName(name, body.toByteArray());
     }
 
-    /** Reads frames of our cluster from a socket; anything else closes it, with a line in the log that says why. */
+    /** Reads this cluster's frames from a socket. Any other input closes the socket, and the reason is logged. */
     static void read(NetSocket socket, RpcTransport transport, Handler<RpcFrame> handler) {
         // A peer that is killed resets its connections. That is no error: the close handler follows.
         socket.exceptionHandler(failure -> {
-            // In TLS 1.3, a caller hears that it is refused only after its own part of the handshake.
+            // In TLS 1.3, a caller receives the refusal only after it has finished its own part of the handshake.
             if (HandshakeFailure.isOne(failure)) {
                 transport.refusals().refuse(Reason.TLS, socket.remoteAddress(), HandshakeFailure.describe(failure));
             }
@@ -103,7 +103,7 @@ record RpcFrame(long clusterId, long requestId, boolean isResponse, Message mess
                 reader.read(bytes);
             } catch (RefusedPeerException refused) {
                 if (reader.hasMetAnotherCluster()) {
-                    // The header of no cluster, so that the peer logs the cause too.
+                    // Send a header with an invalid cluster id, so that the peer logs the cause too.
                     socket.write(Buffer.buffer(new byte[HEADER_BYTES]));
                 }
                 refuse(socket, transport, refused);

@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of a peer into frames, and copies each once. Length and cluster are checked before a byte more is
- * kept: who doesn't know the cluster costs no memory. <em>Confined to:</em> the socket's event loop.
+ * Splits a peer's bytes into frames, and copies each frame once. It checks the length and the cluster id before it
+ * allocates the frame, so a caller without the cluster id cannot use up memory. <em>Confined to:</em> the socket's
+ * event loop.
  */
 final class RpcFrameReader {
     private final long clusterId;

@@ -16,10 +16,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caller's side of a {@link PeerGreeting}, which {@link CallerCheck} answers.
+ * Sends a {@link PeerGreeting} on a new Raft connection, and handles the response of the peer's {@link CallerCheck}.
  *
- * <p>The greeting is a further field of a ping, so a release before format 7 responds to it as to any ping. Requests
- * follow it at once: a node that refuses the greeting serves none of them. <em>Confined to:</em> the event loop.
+ * <p>The greeting is an additional field of a ping, so a release before format 7 responds to it as to any ping.
+ * Requests follow it at once, and a node that refuses the greeting serves none of them. <em>Confined to:</em> the event
+ * loop.
  */
 final class RpcGreeting implements InvokeCallback {
     private static final int FIELD = 1_000;
@@ -29,14 +30,18 @@ final class RpcGreeting implements InvokeCallback {
     private final RpcTransport transport;
     private final AddressWatch watch;
 
-    /** Until the peer has accepted the greeting, only its address says who it is. */
+    /** Watches the peer's address, because only the address identifies the peer until it has accepted the greeting. */
     private RpcGreeting(NetSocket socket, RpcTransport transport, String node, String host) {
         this.socket = socket;
         this.transport = transport;
         this.watch = new AddressWatch(transport.vertx(), socket, host, () -> refuse(NameResolution.moved(node)));
     }
 
-    /** Call it before any other request. @param host by which the node was called */
+    /**
+     * Sends the greeting. Call it before any other request.
+     *
+     * @param host the host name by which the node was called
+     */
     static void send(RpcConnection connection, NetSocket socket, RpcTransport transport, String node, String host) {
         UnknownFieldSet.Field text = UnknownFieldSet.Field.newBuilder()
                 .addLengthDelimited(ByteString.copyFromUtf8(transport.self().to(node)))

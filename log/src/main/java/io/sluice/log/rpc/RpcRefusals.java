@@ -12,7 +12,7 @@ public final class RpcRefusals {
     private final Map<Reason, Meters.Counter> counters = new EnumMap<>(Reason.class);
     private final RefusalLog log = new RefusalLog(LoggerFactory.getLogger(RpcRefusals.class), "Raft");
 
-    /** Why; the tag of the metric. */
+    /** The reason of a refusal, which is a tag of the metric. */
     enum Reason {
         TLS,
         IDENTITY,
@@ -33,7 +33,7 @@ public final class RpcRefusals {
         }
     }
 
-    /** @param peer its address, or its node where that is known */
+    /** @param peer the peer's node id if it is known, or else its address */
     void refuse(Reason reason, Object peer, String why) {
         Meters.Counter counter = counters.get(reason);
         if (counter != null) {

@@ -15,16 +15,16 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What all RPC connections of a node share.
+ * The event loop, network client and settings that all Raft connections of a node share.
  *
- * <p>They have an event loop of their own. On one that serves clients, heartbeats would wait behind what clients send,
- * and a follower that hears none for a second elects another leader.
+ * <p>The connections have their own event loop. On a loop that serves clients, heartbeats would queue behind the
+ * clients' traffic, and a follower that receives no heartbeat for a second starts an election.
  *
- * @param self what this node says of itself on each connection
- * @param clusterId of our cluster; messages of another one are refused
- * @param addresses where each node listens; Raft itself knows nodes by id only, so an address can change
- * @param maxFrameBytes largest message taken
- * @param refusals where connections that are refused are told
+ * @param self the identity that this node sends on each connection
+ * @param clusterId the id of this cluster; messages with another id are refused
+ * @param addresses the Raft address of each node; JRaft uses only node ids, so an address can change
+ * @param maxFrameBytes the size of the largest message that is accepted
+ * @param refusals counts and logs the refused connections
  */
 public record RpcTransport(
         Vertx vertx,
@@ -37,7 +37,11 @@ public record RpcTransport(
     /** Name of the event loop's thread. */
     static final String LOOP = "log-loop";
 
-    /** Starts the event loop. @param options of connections to other nodes */
+    /**
+     * Starts the event loop.
+     *
+     * @param options the options of connections to other nodes
+     */
     public static RpcTransport open(
             NetClientOptions options,
             PeerGreeting self,
@@ -72,9 +76,9 @@ public record RpcTransport(
         RpcTransport transport();
 
         /**
-         * Told, before anything is sent, who will replicate over the client.
+         * Passes the replicators that use the RPC client to the options. Called before anything is sent.
          *
-         * @param storedIndexes the last entry that a matching peer has acknowledged over its connection, or 0
+         * @param storedIndexes returns the last entry that a matching peer has acknowledged over its connection, or 0
          */
         default void replicators(ReplicatorGroup group, ToLongFunction<Predicate<Endpoint>> storedIndexes) {}
 

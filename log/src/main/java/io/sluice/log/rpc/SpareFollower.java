@@ -5,13 +5,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the one follower of a log that commits have not needed of late. Small appends to it may wait a moment, so that
- * it reads and forces several at once. If another follower falls behind the commits, that one is spare instead.
+ * Tracks the <em>spare</em> follower of a log: the one whose acknowledgements recent commits did not need. Small
+ * appends to it may be delayed briefly, so that it reads and fsyncs several at once. If another follower falls behind
+ * the commits, that follower becomes the spare one.
  *
- * <p><em>Invariant:</em> it only delays requests, so a wrong choice costs time and nothing else. Safe for any thread.
+ * <p><em>Invariant:</em> this class only delays requests, so a wrong choice costs only time. Safe for any thread.
  */
 final class SpareFollower {
-    /** Also the most that a commit is delayed when the other follower stalls. */
+    /** The delay of an append. It is also the longest delay of a commit when the other follower stalls. */
     static final long WAIT_MS = 2;
 
     private static final int SMALL_BYTES = 16 << 10;
@@ -20,7 +21,11 @@ final class SpareFollower {
     private @Nullable Object spare;
     private long seenNs;
 
-    /** @param storedIndex the last entry that the follower has confirmed */
+    /**
+     * Returns whether the request to this follower may be delayed.
+     *
+     * @param storedIndex the last entry that the follower has acknowledged
+     */
     synchronized boolean mayWait(Object follower, long storedIndex, AppendEntriesRequest request, long nowNs) {
         if (request.getCommittedIndex() > storedIndex) {
             spare = follower;

@@ -4,15 +4,15 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.util.ArrayDeque;
 
 /**
- * The entries of one log that a follower has taken and not applied yet, whichever leaders have sent them. JRaft keeps
+ * Limits the size of the entries that a follower has accepted from any leader, and has not applied yet. JRaft keeps
  * them on the heap without a limit, and a leader does not wait for a follower whose machine is slow or replays its log.
  *
- * <p><em>Invariant:</em> entries are refused only while the machine has committed ones to apply, so a refusal never
- * keeps a leader from committing for good. Safe for any thread.
+ * <p><em>Invariant:</em> entries are refused only while the machine has committed entries to apply, so a refusal never
+ * blocks a leader's commits permanently. Safe for any thread.
  */
 final class UnappliedEntries {
     static final long MAX_BYTES = 32 << 20;
-    /** What an entry takes beside its data. */
+    /** The heap that an entry uses in addition to its data. */
     private static final int ENTRY_BYTES = 256;
 
     private final ArrayDeque<Taken> taken = new ArrayDeque<>();
@@ -21,18 +21,18 @@ final class UnappliedEntries {
 
     private record Taken(long lastIndex, long bytes) {}
 
-    /** Counts the entries of a request, or answers false if the leader has to send them again later. */
+    /** Counts the entries of a request and returns true, or returns false if the leader must resend them later. */
     synchronized boolean admit(AppendEntriesRequest request, long appliedIndex) {
         int count = request.getEntriesCount();
         term = Math.max(term, request.getTerm());
-        // Consensus rejects the entries of a deposed leader, so they neither add to the log nor replace a part of it.
+        // JRaft rejects the entries of a deposed leader, so they neither add to the log nor replace a part of it.
         if (count == 0 || request.getTerm() < term) {
             return true;
         }
         while (!taken.isEmpty() && taken.getFirst().lastIndex() <= appliedIndex) {
             bytes -= taken.removeFirst().bytes();
         }
-        // The leader went back: these were not stored, or are sent again.
+        // The leader has resumed at an earlier index, so these entries were not stored, or are being resent.
         while (!taken.isEmpty() && taken.getLast().lastIndex() > request.getPrevLogIndex()) {
             bytes -= taken.removeLast().bytes();
         }

@@ -27,10 +27,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's RPC client over one Vert.x connection per peer.
+ * Implements JRaft's RPC client with one Vert.x connection for each peer.
  *
- * <p>A request is written in the order it was handed over, answers are told on the callback's executor. *Confined to:*
- * any thread but event loops for {@link #invokeSync}.
+ * <p>Requests are written in the order of the calls, and responses are delivered on the callback's executor. Safe for
+ * any thread, but {@link #invokeSync} blocks, so event loops must not call it.
  */
 final class VertxRpcClient implements RpcClient {
     private final Map<Endpoint, CompletableFuture<RpcConnection>> connections = new ConcurrentHashMap<>();
@@ -59,8 +59,8 @@ final class VertxRpcClient implements RpcClient {
     }
 
     /**
-     * Always: a request opens its connection by itself, and fails where there is none. Told otherwise, JRaft would wait
-     * for an answer of the peer while it holds the lock that it needs to answer anyone.
+     * Returns true until the client is closed, because each request opens its connection on demand. After false, JRaft
+     * would wait for the peer's response while it has the lock that it needs to respond to any other node.
      */
     @Override
     public boolean checkConnection(Endpoint endpoint) {
@@ -119,7 +119,7 @@ final class VertxRpcClient implements RpcClient {
             InvokeCallback callback,
             long timeoutMs) {
         if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !holder().mayLead()) {
-            // Without pre-votes it starts no election, and asks again after the next timeout.
+            // Without pre-votes, JRaft starts no election, and retries after the next timeout.
             RpcConnection.complete(callback, null, new RemotingException("this replica is still starting"));
             return;
         }
@@ -216,7 +216,7 @@ final class VertxRpcClient implements RpcClient {
         }
     }
 
-    /** Completes a future in place: no event loop waits for it. */
+    /** Completes a future directly on the thread that receives the response. No event loop waits for that future. */
     private record Answer(CompletableFuture<Object> future) implements InvokeCallback {
         @Override
         public void complete(@Nullable Object result, @Nullable Throwable failure) {

@@ -8,8 +8,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 
 /**
- * Found by JRaft through {@code META-INF/services}; makes RPC clients that use the transport in the Raft node's
- * options.
+ * Creates JRaft's RPC clients, which use the transport in the Raft node's options. JRaft finds this class through
+ * {@code META-INF/services}.
  */
 @SPI(name = "vertx", priority = 100)
 public final class VertxRpcFactory implements RaftRpcFactory {

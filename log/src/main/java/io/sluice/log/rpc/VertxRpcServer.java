@@ -35,15 +35,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's RPC server over a Vert.x listener. Event loops only frame and parse; requests run on their processor's
- * executor, those that append entries in the order of their peer ({@link PeerOrder}). An answer names its request, so
- * answers may come in any order. A request that cannot be served gets an error: without an answer, a leader would wait
- * an hour for a snapshot to be installed.
+ * Implements JRaft's RPC server on a Vert.x listener. The event loop only splits and parses frames. Requests run on
+ * their processor's executor, and append requests run in the order of their peer ({@link PeerOrder}). A response
+ * carries the id of its request, so responses may be sent in any order. A request that cannot be served gets an error,
+ * because a leader would otherwise wait an hour for a snapshot to be installed.
  *
- * <p>JRaft's own administration requests are not served: anyone who reached the port could change the members.
+ * <p>JRaft's own administration requests are not served, because anyone who reached the port could change the members.
  */
 public final class VertxRpcServer implements RpcServer {
-    /** The attribute of a connection under which a processor may store a {@link Runnable} for its end. */
+    /** The attribute of a connection under which a processor may store a {@link Runnable} that runs when it closes. */
     static final String ON_CLOSE = "sluice.onClose";
 
     private static final Logger LOG = LoggerFactory.getLogger(VertxRpcServer.class);
@@ -66,8 +66,8 @@ public final class VertxRpcServer implements RpcServer {
     };
 
     /**
-     * @param fallback runs requests whose processor names no executor
-     * @param installs runs requests to install a snapshot, each of which holds its thread until that is done
+     * @param fallback runs the requests whose processor has no executor
+     * @param installs runs the requests to install a snapshot, each of which blocks its thread until it has finished
      */
     public VertxRpcServer(NetServerOptions options, RpcTransport transport, Executor fallback, Executor installs) {
         this.server = transport.vertx().createNetServer(options);
@@ -79,13 +79,13 @@ public final class VertxRpcServer implements RpcServer {
         this.newcomers = new Newcomers(transport.vertx(), transport.refusals());
     }
 
-    /** File requests for this reader are answered by us instead of consensus. Before {@link #init}. */
+    /** Routes the file requests with this reader id to a function instead of JRaft. Call it before {@link #init}. */
     public void serveEntries(long reader, Function<GetFileRequest, Message> answers) {
         entriesReader = reader;
         entries = answers;
     }
 
-    /** Binds; blocks until bound. It waits for no other node, so only a lack of processor time delays it. */
+    /** Binds the port, and blocks until it is bound. This waits for no other node, so only a lack of CPU delays it. */
     @Override
     public boolean init(@Nullable Void none) {
         try {
@@ -127,7 +127,7 @@ public final class VertxRpcServer implements RpcServer {
         }
     }
 
-    /** JRaft is not told: it would discard state of the peer, which may have another connection by then. */
+    /** Ignores the listener. JRaft would discard the state of a peer that may already have a new connection. */
     @Override
     public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {
         LOG.debug("{} is not told of closed connections", listener);
@@ -151,7 +151,7 @@ public final class VertxRpcServer implements RpcServer {
         return started;
     }
 
-    /** Those to this node, and those from it. */
+    /** Returns the incoming and outgoing TLS connections. */
     public List<TlsConnection> tlsConnections() {
         return VertxTls.connections(server, transport.client());
     }
@@ -201,7 +201,7 @@ public final class VertxRpcServer implements RpcServer {
         }
     }
 
-    /** A connection that failed before it was one: in its handshake. */
+    /** Handles a connection that failed before it was established, usually in its TLS handshake. */
     private void refused(Throwable failure) {
         if (HandshakeFailure.isOne(failure)) {
             transport.refusals().refuse(RpcRefusals.Reason.TLS, "a caller", HandshakeFailure.describe(failure));
@@ -239,16 +239,18 @@ public final class VertxRpcServer implements RpcServer {
         } else if (message instanceof InstallSnapshotRequest) {
             installs.execute(serve);
         } else if (message instanceof BytesValue call && PeerCalls.isNotice(call)) {
-            // All other threads may be waiting for a disk that hangs.
+            // Serve the notice on the event loop, because all other threads may be waiting for a hung disk.
             serve.run();
         } else {
             own.execute(serve);
         }
     }
 
-    /** Where an answer goes. */
+    /** Sends the response to one request. */
     private record Context(SocketConnection connection, long requestId, long clusterId) implements RpcContext {
-        /** Every release takes this answer to any request as a failure. A leader tries again after one heartbeat. */
+        /**
+         * Sends an error, which every release treats as a failure of any request. A leader retries after one heartbeat.
+         */
         void refuse(RaftError error, String why) {
             sendResponse(ErrorResponse.newBuilder()
                     .setErrorCode(error.getNumber())
@@ -284,7 +286,7 @@ public final class VertxRpcServer implements RpcServer {
         }
     }
 
-    /** A peer's connection with what JRaft remembers of it. */
+    /** An incoming connection, with the attributes that JRaft stores for it. */
     private record SocketConnection(NetSocket socket, CallerCheck caller, Map<String, Object> attributes)
             implements Connection {
         @Override

@@ -1,4 +1,4 @@
-/** JRaft's messages between nodes over Vert.x sockets. */
+/** Transports JRaft's messages between nodes over Vert.x sockets. */
 @NullMarked
 package io.sluice.log.rpc;
 

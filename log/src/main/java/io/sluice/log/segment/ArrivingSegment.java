@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the record headers of a sealed segment while its bytes arrive, so that a copy can end at the seal. The rest
- * of the file is padding, or old records of a recycled file.
+ * Parses the record headers of a sealed segment while its bytes arrive, so that a copy can end at the seal. The rest of
+ * the file is padding, or old records of a recycled file.
  *
- * <p>After a header that it cannot read, it finds no seal, and the whole file is copied. Bodies are checked when the
- * store adopts the segment. *Confined to:* one thread at a time.
+ * <p>If a header is unreadable, no seal is found, and the whole file is copied. Bodies are checked when the store
+ * adopts the segment. <em>Confined to:</em> one thread at a time.
  */
 public final class ArrivingSegment {
     /** The next header, as far as it has arrived. The first one is the segment's own. */
@@ -24,7 +24,7 @@ public final class ArrivingSegment {
     private boolean unreadable;
     private int sealOffset = -1;
 
-    /** Reads the next bytes of the file; returns whether all up to the end of the seal have arrived. */
+    /** Reads the next bytes of the file. Returns whether all bytes up to the end of the seal have arrived. */
     public boolean take(ByteBuffer bytes) {
         long start = arrivedBytes;
         arrivedBytes += bytes.remaining();
@@ -62,7 +62,9 @@ public final class ArrivingSegment {
         return sealOffset >= 0 && arrivedBytes >= headerOffset;
     }
 
-    /** Gives a copy that ended at the seal its size and trailer, and forces it. Leaves any other file as it is. */
+    /**
+     * Restores the size and the trailer of a copy that ended at the seal, and fsyncs it. Other files are not changed.
+     */
     public void complete(Path copy) throws IOException {
         if (isSealed()) {
             try (LogFile file = FileLayer.disk().open(copy, true)) {

@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The part of the log that consensus still needs; its start is kept in a small file, its end follows from the segments.
+ * The range of indexes that Raft still needs. Its start is stored in a small file, and its end is derived from the
+ * segments.
  *
- * <p>*Invariants:* the start never goes back; {@code last >= first - 1}. *Confined to:* figures from any thread,
- * {@link #save} synchronized.
+ * <p><em>Invariants:</em> the start never decreases, and {@code last >= first - 1}. Any thread may read the bounds, and
+ * {@link #save} is synchronized.
  */
 final class IndexRange {
     private final SmallFile file;

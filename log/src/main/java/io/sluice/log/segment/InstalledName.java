@@ -5,10 +5,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a segment that came with a snapshot: {@code <first>-<last>-<generation>.inst}.
+ * Formats and parses the file name of a segment that came with a snapshot: {@code <first>-<last>-<generation>.inst}.
  *
- * <p>The file itself is the one that its first owner wrote and may hold more entries; the bounds stand in the name, so
- * that link and bounds appear in one step.
+ * <p>The file is unchanged from the replica that wrote it, and may contain more entries than are valid. The name
+ * contains the valid range, so that creating the link also records the range, atomically.
  */
 final class InstalledName {
     static final String SUFFIX = ".inst";

@@ -1,15 +1,15 @@
 package io.sluice.log.segment;
 
 /**
- * A segment file that belongs to a snapshot, and the entries of it that count: what else the file holds may never have
- * been committed.
+ * A segment file that belongs to a snapshot, and the range of its valid entries. Other entries in the file may never
+ * have been committed.
  *
- * @param generation of the file, which also names it in the snapshot's folder
- * @param firstIndex first entry that counts
- * @param lastIndex last entry that counts, at most the snapshot's index
+ * @param generation the file's generation, which is also its name in the snapshot's directory
+ * @param firstIndex the first valid entry
+ * @param lastIndex the last valid entry, which is at most the snapshot's index
  */
 public record LinkedSegment(long generation, long firstIndex, long lastIndex) {
-    /** Its name in the snapshot's folder of segments. */
+    /** Returns the file's name in the snapshot's directory of segments. */
     public String fileName() {
         return fileName(generation);
     }

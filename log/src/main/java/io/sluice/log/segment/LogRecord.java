@@ -2,5 +2,5 @@ package io.sluice.log.segment;
 
 import java.nio.ByteBuffer;
 
-/** One entry of the log as the store takes it and gives it back; {@code body}'s remaining bytes are never altered. */
+/** One log entry, as the store accepts and returns it. The remaining bytes of {@code body} must never be changed. */
 public record LogRecord(long index, long term, RecordType type, ByteBuffer body) {}

@@ -11,13 +11,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread for background file work: preparing and releasing segments. */
+/** Runs a store's background file work on one thread: it prepares spare files and releases segments. */
 final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
     private static final int CLOSE_TIMEOUT_S = 30;
     private static final int PAUSE_PER_WORK = 2;
     private static final long LONGEST_PAUSE_NS = 20_000_000;
-    /** Shorter steps hardly delay an append. With pauses, small segments could be written faster than released. */
+    /**
+     * Only steps of at least this duration are followed by a pause. Shorter steps hardly delay an append, and with
+     * pauses, small segments could be written faster than they are released.
+     */
     private static final long LONG_STEP_NS = 2_000_000;
 
     private final Path directory;
@@ -55,7 +58,10 @@ final class Maintenance implements AutoCloseable {
         }
     }
 
-    /** Runs steps later, until none is left or it is closed. Pauses between them leave the disk to the appends. */
+    /**
+     * Runs steps in the background, until none is left or this object is closed. Pauses between the steps leave the
+     * disk to the appends.
+     */
     void repeat(Step step) {
         run(() -> {
             long beganNs = System.nanoTime();
@@ -72,7 +78,7 @@ final class Maintenance implements AutoCloseable {
         }
     }
 
-    /** Runs a task after the work handed over so far; after {@link #close}, at once. */
+    /** Runs a task after the work that is queued so far. After {@link #close}, runs it at once. */
     void after(Runnable task) {
         try {
             thread.execute(task);

@@ -6,14 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Where the entries of one segment lie: a point every {@value #STRIDE_BYTES} bytes, from which a reader walks the
- * headers on.
+ * A sparse index from the entries of one segment to their file offsets. It has a <em>point</em> every
+ * {@value #STRIDE_BYTES} bytes, from which a reader scans the record headers.
  *
- * <p>A cut drops the points above it and makes the next entry a point, so a walk that starts at the nearest point at or
- * below an index meets that index's valid record before any that was cut off.
+ * <p>A truncation drops the points above it, and makes the next entry a point. So a scan that starts at the nearest
+ * point at or below an index finds that index's valid record before any truncated record.
  *
- * <p>*Invariants:* points rise in index and offset; {@code last >= first - 1}. *Confined to:* one writer, any readers
- * (synchronized).
+ * <p><em>Invariants:</em> points increase in index and offset, and {@code last >= first - 1}. <em>Confined to:</em> one
+ * writer. Any thread may read.
  */
 final class OffsetIndex {
     static final int STRIDE_BYTES = 16 * 1024;
@@ -51,7 +51,7 @@ final class OffsetIndex {
         pointDue = false;
     }
 
-    /** Forgets entries above an index. */
+    /** Removes the entries above an index. */
     synchronized void cut(long lastKept) {
         if (lastKept >= last) {
             return;
@@ -71,7 +71,7 @@ final class OffsetIndex {
         count = 0;
     }
 
-    /** Offset of the nearest point at or below an index that is held. */
+    /** Returns the offset of the nearest point at or below an index, which this segment must contain. */
     synchronized int floorOffset(long index) {
         int found = Arrays.binarySearch(indexes, 0, count, index);
         return offsets[found >= 0 ? found : -found - 2];
@@ -97,7 +97,7 @@ final class OffsetIndex {
         return List.copyOf(configurations);
     }
 
-    /** Bytes of {@link #encode}, with room for one more entry. */
+    /** Returns the size that {@link #encode} needs at most after one more entry. */
     synchronized int encodedBytes() {
         return 2 * Long.BYTES
                 + 2 * Integer.BYTES

@@ -3,11 +3,11 @@ package io.sluice.log.segment;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
-/** Finds the one bit of a short, check-summed stretch that changed, by trying each. */
+/** Repairs a single flipped bit in a short, checksummed range of bytes, by trying each bit. */
 final class OneBit {
     private OneBit() {}
 
-    /** Changes the bit that makes the bytes valid; leaves them as they were and returns false when there is none. */
+    /** Flips the bit that makes the bytes valid. If there is no such bit, leaves them unchanged and returns false. */
     static boolean restore(ByteBuffer bytes, Predicate<ByteBuffer> isValid) {
         for (int bit = 0; bit < bytes.limit() * Byte.SIZE; bit++) {
             flip(bytes, bit);

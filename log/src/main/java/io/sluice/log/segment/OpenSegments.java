@@ -6,16 +6,16 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Keeps the sealed segments of a log open that were used last, and closes the others.
+ * Keeps the most recently used sealed segments of a log open, and closes the others.
  *
- * <p>It never waits for a reader, so each thread that reads may keep one more open. *Confined to:* any thread.
+ * <p>It never waits for a reader, so each reading thread may keep one more segment open. Safe for any thread.
  */
 final class OpenSegments {
     static final int MAX = 16;
 
     private final Set<Segment> oldestFirst = new LinkedHashSet<>();
 
-    /** Call it after each use, without the segment's lock. */
+    /** Marks a segment as most recently used. Call it after each use, without the segment's lock. */
     synchronized void used(Segment segment) throws IOException {
         oldestFirst.remove(segment);
         oldestFirst.add(segment);

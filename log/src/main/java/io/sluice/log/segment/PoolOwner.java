@@ -1,8 +1,8 @@
 package io.sluice.log.segment;
 
-/** What the recycling of a store's files needs from its node. Called on any thread. */
+/** The callbacks from a store's file recycling to its node. They are called on any thread. */
 public interface PoolOwner {
-    /** For a store whose files nobody counts, and whose snapshots nobody copies. */
+    /** The owner of a store that has no metrics, and whose snapshots no replica copies. */
     PoolOwner NONE = new PoolOwner() {
         @Override
         public void count(FileEvent event) {}
@@ -20,6 +20,6 @@ public interface PoolOwner {
 
     void count(FileEvent event);
 
-    /** Returns when the reads of snapshots' files that are under way have ended. They may outlast their snapshot. */
+    /** Blocks until the running reads of snapshot files have ended. Such a read may outlast its snapshot. */
     void awaitSnapshotReads();
 }

@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of one segment read ahead, and where the last entry found in them ended.
+ * A read-ahead buffer for one segment. It also stores the offset at which the last entry found in it ended.
  *
- * <p>Its bytes may be older than the entry that is looked for (it was not yet written when they were read): a reader
- * that finds something invalid loads again at that place before it reports damage. *Confined to:* one reader at a time.
+ * <p>The buffered bytes may have been read before the requested entry was written. So a reader that finds invalid bytes
+ * reloads them before it reports damage. <em>Confined to:</em> one reader at a time.
  */
 final class ReadWindow {
     private final int maxBytes;
@@ -19,17 +19,23 @@ final class ReadWindow {
     private long nextIndex = -1;
     private int nextOffset;
 
-    /** @param maxBytes to read at once; takes no memory before it is used, and no more than a segment has */
+    /** @param maxBytes the size of one read. The buffer is allocated on first use, and is no larger than a segment */
     ReadWindow(int maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Where to start looking for an entry: at a point before it, or later if the entry before it was found last. */
+    /**
+     * Returns the offset at which to start the search for an entry. This is the given point, or a later offset if the
+     * previous read found the preceding entry.
+     */
     int startOffset(Segment segment, long index, int pointOffset) {
         return owner == segment && nextIndex == index ? Math.max(pointOffset, nextOffset) : pointOffset;
     }
 
-    /** What was not forced when it was read may be a torn tail with valid records, which later ones have replaced. */
+    /**
+     * Drops the bytes that were not fsynced when they were read. They may be a torn tail with valid records, which
+     * later records have replaced.
+     */
     void dropUnforced() {
         bytes.limit(Math.min(bytes.limit(), forcedBytes));
     }
@@ -39,7 +45,7 @@ final class ReadWindow {
         nextOffset = offset;
     }
 
-    /** Whether the bytes start exactly here: then loading again would tell nothing new, unless they are from before. */
+    /** Returns whether the buffer was loaded at exactly this offset. Reloading it then helps only if it is stale. */
     boolean startsAt(Segment segment, int offset) {
         return owner == segment && base == offset;
     }

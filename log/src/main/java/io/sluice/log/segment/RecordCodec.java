@@ -5,17 +5,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Record headers to bytes and back, for one segment.
+ * Encodes and decodes the record headers of one segment.
  *
- * <p>Layout, big-endian, records aligned to 8:
- * {@code u32 headerCrc, u16 magic, u8 type, u8 0, u32 bodyLength, u32 bodyCrc, u32 forcedOffset, u32 previousCrc,
- * u64 index, u64 term}, then the body. {@code forcedOffset} says how much of the file was on disk when the record was
- * written.
+ * <p>The layout is big-endian, and records are aligned to 8 bytes: {@code u32 headerCrc, u16 magic, u8 type, u8 0, u32
+ * bodyLength, u32 bodyCrc, u32 forcedOffset, u32 previousCrc, u64 index, u64 term}, followed by the body.
+ * {@code forcedOffset} is how much of the file was fsynced when the record was written.
  *
- * <p>The header CRC starts from the segment's generation, a random number of each use of a file. So old records of a
- * recycled file are never valid. Nobody outside knows the number, so no message body can pass for a record.
+ * <p>The header CRC is seeded with the segment's generation, a random number that is new for each use of a file. So the
+ * old records of a recycled file are never valid. Clients never see the number, so no message body can imitate a
+ * record.
  *
- * <p>*Confined to:* one thread.
+ * <p><em>Confined to:</em> one thread.
  */
 final class RecordCodec {
     static final int HEADER_BYTES = 40;
@@ -29,7 +29,7 @@ final class RecordCodec {
         this.generation = ByteBuffer.allocate(Long.BYTES).putLong(generation).array();
     }
 
-    /** Bytes that a record with such a body takes in a segment, padding included. */
+    /** Returns the size of a record with a body of this length, including its padding. */
     static int recordBytes(int bodyLength) {
         return (HEADER_BYTES + bodyLength + ALIGNMENT - 1) & -ALIGNMENT;
     }
@@ -51,7 +51,7 @@ final class RecordCodec {
         return value;
     }
 
-    /** The header at a position, or null when there is none that belongs to this use of the file. */
+    /** Decodes the header at a position. Returns null if there is no valid header of this generation. */
     @Nullable
     RecordHeader get(ByteBuffer in, int at) {
         if (in.limit() - at < HEADER_BYTES || in.getShort(at + 4) != MAGIC || in.getInt(at) != headerCrc(in, at)) {

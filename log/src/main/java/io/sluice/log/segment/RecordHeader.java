@@ -1,13 +1,13 @@
 package io.sluice.log.segment;
 
 /**
- * The fixed part in front of each record's body.
+ * The fixed-size header before each record's body.
  *
- * @param bodyCrc CRC32C of the body
- * @param forcedOffset every byte of this segment below it was known to be on disk when the record was written; recovery
- *     tells a torn tail from damage by it
- * @param previousCrc header CRC of the record before it in this segment (0 for the first): records left over from
- *     before a cut never follow a new one
+ * @param bodyCrc the CRC32C of the body
+ * @param forcedOffset the offset below which the segment was fsynced when the record was written. Recovery uses it to
+ *     distinguish a torn tail from damage
+ * @param previousCrc the header CRC of the previous record in this segment, or 0 for the first. It prevents leftover
+ *     records of a torn tail from being read as successors of a new record
  */
 record RecordHeader(
         RecordType type, long index, long term, int bodyLength, int bodyCrc, int forcedOffset, int previousCrc) {

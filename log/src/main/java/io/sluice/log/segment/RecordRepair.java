@@ -10,16 +10,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a damaged record right where it lies: every name of the file, in the store and in snapshots, has it back at
+ * Repairs a damaged record in place, so that all hard links to the file, in the store and in snapshots, are repaired at
  * once.
  *
- * <p><b>Why what is written is what was there.</b> A body is taken from another replica only when it has the index,
- * term, type, length and CRC that the record's own header states. The header is proved by its own CRC, which starts
- * from a secret number. Entries of one index and term are the same on every replica, so this needs no knowledge of what
- * is committed. A header that lost one bit is found by trying all of them; the footer of a sealed segment is made again
- * from the records before it. Anything worse is left as it is. A crash in the middle leaves a damaged record again.
+ * <p><b>Why the repair writes the original bytes.</b> A body from another replica is used only if it has the index,
+ * term, type, length and CRC in the record's own header. The header is verified by its own CRC, which is seeded with a
+ * secret number. Entries with the same index and term are equal on every replica, so it does not matter whether the
+ * entry is committed. A header with one flipped bit is repaired by trying each bit. The footer of a sealed segment is
+ * rebuilt from the records before it. Any worse damage is left unchanged. A crash during a repair leaves a record that
+ * is still damaged.
  *
- * <p>The caller must keep the file from being recycled meanwhile.
+ * <p>The caller must prevent the file from being recycled meanwhile.
  */
 public final class RecordRepair {
     private final FileLayer files;
@@ -32,7 +33,7 @@ public final class RecordRepair {
         this.source = source;
     }
 
-    /** The same as {@link SegmentStore#repair} for a file that no open store would hand on to another use. */
+    /** As {@link SegmentStore#repair}, for a file that no open store can recycle. */
     public static boolean repairClosed(FileLayer files, DamagedLogException damage, RecordSource source)
             throws IOException {
         Path path = Path.of(damage.file());
@@ -44,7 +45,7 @@ public final class RecordRepair {
     /**
      * Repairs the record at an offset.
      *
-     * @return whether it is whole now, and forced
+     * @return whether the record is now intact and fsynced
      */
     boolean repair(long offset) throws IOException {
         try (LogFile file = files.open(path, true)) {
@@ -64,7 +65,7 @@ public final class RecordRepair {
         }
     }
 
-    /** Whether a stretch is valid, after one bit of it was put right if need be. */
+    /** Returns whether a range of the file is valid, after repairing one flipped bit in it if necessary. */
     private static boolean fix(LogFile file, long offset, int length, Predicate<ByteBuffer> isValid)
             throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);

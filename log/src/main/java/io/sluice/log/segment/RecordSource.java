@@ -2,10 +2,10 @@ package io.sluice.log.segment;
 
 import org.jspecify.annotations.Nullable;
 
-/** Where an entry can be had that is damaged here: the other replicas. */
+/** Fetches from the other replicas an entry whose local copy is damaged. */
 @FunctionalInterface
 public interface RecordSource {
-    /** The entry as another replica has it, or null when none that can be reached has it. Blocks. */
+    /** Returns another replica's copy of the entry, or null if no reachable replica has it. Blocks. */
     @Nullable
     LogRecord fetch(long index);
 }

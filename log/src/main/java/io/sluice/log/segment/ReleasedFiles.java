@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files of released segments, until their last link and reader are gone and the pool can have them.
+ * Keeps the files of released segments until their last link and reader are gone, and then passes them to the pool.
  *
- * <p>Each keeps a name here, {@code <generation>.released.tmp}, so deleting a snapshot or a backup's links frees no
- * blocks. Earlier releases delete names with that ending when they start. {@link SnapshotSegments} says why no linked
- * file is ever written. *Confined to:* any thread (synchronized).
+ * <p>Each file keeps a name here, {@code <generation>.released.tmp}, so deleting a snapshot or a backup's links frees
+ * no blocks. Earlier releases delete files with that suffix when they start. {@link SnapshotSegments} explains why no
+ * linked file is ever written. Safe for any thread.
  */
 final class ReleasedFiles {
     private static final String SUFFIX = ".released" + SegmentPool.TEMPORARY_SUFFIX;
@@ -55,12 +55,12 @@ final class ReleasedFiles {
             }
         }
         if (!bytesByGeneration.isEmpty()) {
-            // The process may have been killed between a rename and its force.
+            // The process may have been killed between a rename and its fsync.
             files.forceDirectory(directory);
         }
     }
 
-    /** Takes the files of retired segments. When this returns, no crash gives them their old names back. */
+    /** Takes over the files of retired segments. When this returns, a crash cannot restore their old names. */
     synchronized void add(List<Segment> retired) throws IOException {
         List<Long> renamed = new ArrayList<>();
         for (Segment segment : retired) {
@@ -69,7 +69,8 @@ final class ReleasedFiles {
                 // One file was both an own and an installed segment.
                 files.delete(segment.path);
             } else if (segment.isInstalled() && !countsLinks(segment.path)) {
-                // The replicas that one restore wrote share their files, and here nothing would show that.
+                // The replicas that one restore wrote share their files, and without link counts that cannot be
+                // detected.
                 pool.delete(segment.path);
             } else {
                 files.rename(segment.path, path(generation));
@@ -98,7 +99,10 @@ final class ReleasedFiles {
         bytes.addAndGet(sizeBytes);
     }
 
-    /** Gives the pool each file that the log no longer links. One that is linked from elsewhere loses its name here. */
+    /**
+     * Passes to the pool each file that no snapshot, backup or segment of the log links any more. If the file has a
+     * link elsewhere, its name here is deleted instead.
+     */
     synchronized void passOn() throws IOException {
         List<Long> unlinked = shared.unlinked(bytesByGeneration.keySet());
         if (unlinked.isEmpty()) {
@@ -108,7 +112,7 @@ final class ReleasedFiles {
         shared.forceSnapshotNames();
         for (long generation : unlinked) {
             Path file = path(generation);
-            // Forgotten first: a file that fails must not hold up the others for ever.
+            // Remove the entry first, so that a failing file does not block the others forever.
             bytes.addAndGet(-bytesByGeneration.getOrDefault(generation, 0L));
             bytesByGeneration.remove(generation);
             if (!files.exists(file) || files.linkCount(file) > 1) {

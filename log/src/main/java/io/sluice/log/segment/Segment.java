@@ -11,11 +11,11 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One segment file in use.
+ * One segment file of a log, which finds and reads records by their index.
  *
- * <p>A sealed segment that is not read gives up its file and the points of its index. The next reader opens the file
- * again, and takes the points from the seal. A reader holds the read lock, so that the file is neither closed nor
- * handed on to another use under it. *Confined to:* reads from any thread.
+ * <p>A sealed segment that is not being read may close its file and drop the points of its {@link OffsetIndex}. The
+ * next reader reopens the file, and loads the points from the seal. A reader takes the read lock, so that the file is
+ * neither closed nor recycled during the read. Any thread may read.
  */
 final class Segment {
     final Path path;
@@ -31,13 +31,13 @@ final class Segment {
     private volatile @Nullable LogFile file;
     private volatile @Nullable OffsetIndex points;
 
-    /** Whether it took a scan to find the points. They then stay in memory. */
+    /** Whether the points had to be rebuilt by a scan. They then stay in memory. */
     private volatile boolean scanned;
 
-    /** The bytes before it never change again. */
+    /** The offset below which the file is fsynced, and never changes again. */
     private volatile int forcedOffset;
 
-    /** @param file open, and from now on this segment's */
+    /** @param file the open file, which this segment now owns */
     Segment(
             FileLayer files,
             OpenSegments openSegments,
@@ -54,7 +54,7 @@ final class Segment {
         this.points = content.offsets;
     }
 
-    /** For the writer until it seals the segment, and for a reader that holds the lock. */
+    /** Returns the open file. The writer may use it until it seals the segment, and a reader while it has the lock. */
     LogFile file() {
         return Objects.requireNonNull(file);
     }
@@ -75,13 +75,13 @@ final class Segment {
         return sealed;
     }
 
-    /** From now on its file may be closed at any time. */
+    /** Marks the segment as sealed. From now on, its file may be closed at any time. */
     void setSealed() throws IOException {
         sealed = true;
         openSegments.used(this);
     }
 
-    /** No durable state refers to it any more. */
+    /** Returns whether no durable state refers to this segment any more. */
     boolean isDead() {
         return dead;
     }
@@ -94,12 +94,12 @@ final class Segment {
         return String.valueOf(path.getFileName());
     }
 
-    /** Came with a snapshot instead of being written here. */
+    /** Returns whether the segment came with a snapshot, instead of being written by this store. */
     boolean isInstalled() {
         return name().endsWith(InstalledName.SUFFIX);
     }
 
-    /** Gives its file one more name. */
+    /** Creates a hard link to the file. Throws if the segment is retired or not sealed. */
     void linkTo(Path link) throws IOException {
         use.readLock().lock();
         try {
@@ -113,8 +113,8 @@ final class Segment {
     }
 
     /**
-     * Puts a damaged record right; true too when the file is no longer this segment's, so that who reads looks
-     * elsewhere.
+     * Repairs a damaged record, and returns whether the read should be repeated. That is also true if the segment has
+     * been retired, because the reader then searches the other segments.
      */
     boolean repair(long offset, RecordSource source) throws IOException {
         use.readLock().lock();
@@ -171,7 +171,10 @@ final class Segment {
         return points;
     }
 
-    /** The points of only some records will not do: a later record may have cut off the entries that they lead to. */
+    /**
+     * Rebuilds the points by a scan, which must reach the seal. A partial scan is not enough, because a later record
+     * may have truncated the entries that it found.
+     */
     private OffsetIndex scanPoints() throws IOException {
         SegmentScanner.Result found = new SegmentScanner(file(), header).scan();
         if (!found.sealed() && found.endOffset() != SegmentTrailer.sealOffset(file(), header)) {
@@ -181,7 +184,7 @@ final class Segment {
         return found.content().offsets;
     }
 
-    /** The record of an index, or null when the segment does not hold it (any more). */
+    /** Reads the record with an index. Returns null if the segment does not contain it, or has been retired. */
     @Nullable
     LogRecord read(long index, ReadWindow window) throws IOException {
         use.readLock().lock();

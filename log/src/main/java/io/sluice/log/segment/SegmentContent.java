@@ -3,10 +3,10 @@ package io.sluice.log.segment;
 import java.nio.ByteBuffer;
 
 /**
- * What the records of a segment amount to, built record by record while it is written or scanned, and kept in its
- * footer once it is sealed.
+ * The summary of a segment's records: its offset index, and the truncations and resets that it records. It is built
+ * record by record while the segment is written or scanned, and is stored in the footer when the segment is sealed.
  *
- * <p>*Confined to:* the store's writer thread, but for {@link #offsets} and {@link #usedBytes}.
+ * <p><em>Confined to:</em> the store's writer thread, except for {@link #offsets} and {@link #usedBytes}.
  */
 final class SegmentContent {
     private static final int VERSION = 1;
@@ -47,12 +47,12 @@ final class SegmentContent {
         offsets.cut(lastKept);
     }
 
-    /** Entries above it in earlier segments are no longer part of the log. */
+    /** Returns the index above which this segment has truncated the entries of earlier segments. */
     long lowestKept() {
         return lowestKept;
     }
 
-    /** First index after the last reset in this segment, or 0. */
+    /** Returns the first index after the last reset in this segment, or 0 if there is none. */
     long resetTo() {
         return resetTo;
     }

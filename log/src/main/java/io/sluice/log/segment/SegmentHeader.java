@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The first bytes of a segment file; records start at {@link #BYTES}, a sector of their own.
+ * The header at the start of a segment file. Records start at {@link #BYTES}, so the header has its own sector.
  *
- * @param sequence order of the segment in its log; also its file name
- * @param generation random number of this use of the file
- * @param sizeBytes size of the file
+ * @param sequence the number of the segment in its log, which is also its file name
+ * @param generation a random number that is new for each use of the file
+ * @param sizeBytes the size of the file
  */
 record SegmentHeader(long sequence, long generation, int sizeBytes) {
     static final int BYTES = 4096;
@@ -40,7 +40,7 @@ record SegmentHeader(long sequence, long generation, int sizeBytes) {
         return of(in);
     }
 
-    /** Checks nothing. */
+    /** Decodes a header without validating it. */
     static SegmentHeader of(ByteBuffer bytes) {
         return new SegmentHeader(bytes.getLong(8), bytes.getLong(16), bytes.getInt(24));
     }

@@ -1,14 +1,14 @@
 package io.sluice.log.segment;
 
 /**
- * One segment as others see it.
+ * An immutable description of a segment, for callers outside the store.
  *
- * @param name of its file, unique in its log
- * @param generation random number of this use of the file: the same wherever a copy or a link of it is
- * @param firstIndex of the entries it holds
- * @param lastIndex of the entries it holds; below {@code firstIndex} when it holds none
- * @param sizeBytes of its file
- * @param usedBytes the bytes before its seal
+ * @param name the name of the segment's file, which is unique in its log
+ * @param generation the random number of this use of the file, which is the same in all its copies and links
+ * @param firstIndex the index of the segment's first entry
+ * @param lastIndex the index of its last entry; below {@code firstIndex} if it is empty
+ * @param sizeBytes the size of the file
+ * @param usedBytes the bytes before the seal
  */
 public record SegmentInfo(
         String name, long generation, long firstIndex, long lastIndex, long sizeBytes, long usedBytes) {
@@ -23,7 +23,7 @@ public record SegmentInfo(
                 segment.content.usedBytes);
     }
 
-    /** The same segment, valid only up to an index. */
+    /** Returns a description of the same segment that is limited to the entries up to an index. */
     public SegmentInfo upTo(long index) {
         return new SegmentInfo(name, generation, firstIndex, Math.min(lastIndex, index), sizeBytes, usedBytes);
     }

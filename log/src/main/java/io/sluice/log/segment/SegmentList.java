@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log: its <em>own</em> ones in order, where what a later one holds supersedes the same indexes in
- * earlier ones; and before them those that snapshots <em>installed</em>, of which every entry is committed, so that
- * they supersede any own one.
+ * The segments of a log, which are of two kinds. <em>Own</em> segments were written by this store. They are ordered,
+ * and a later one supersedes the same indexes in earlier ones. <em>Installed</em> segments came with a snapshot. All
+ * their entries are committed, so they supersede any own segment.
  *
- * <p>*Confined to:* readers from any thread see a whole list; changes are synchronized.
+ * <p>Safe for any thread: changes are synchronized, and readers always see a consistent list.
  */
 final class SegmentList {
     final OpenSegments open = new OpenSegments();
@@ -47,7 +47,7 @@ final class SegmentList {
         return count;
     }
 
-    /** The size of all files, each counted once. */
+    /** Returns the size of all files. A file that several segments share is counted once. */
     long fileBytes() {
         return fileBytes;
     }
@@ -60,7 +60,7 @@ final class SegmentList {
         return byName.get(name);
     }
 
-    /** Adds the next own segment and applies what its content says about earlier ones. */
+    /** Adds the next own segment, and applies its truncations to the earlier segments. */
     synchronized void add(Segment segment) {
         cut(segment.content.lowestKept());
         if (!segment.offsets().isEmpty()) {
@@ -70,7 +70,10 @@ final class SegmentList {
         added(segment);
     }
 
-    /** Adds one that came with a snapshot; what it once said about others was about those of its first owner. */
+    /**
+     * Adds a segment that came with a snapshot. Its truncations are ignored, because they refer to the segments of the
+     * replica that wrote it.
+     */
     synchronized void install(Segment segment) {
         installed.add(segment);
         added(segment);
@@ -96,7 +99,7 @@ final class SegmentList {
         search = null;
     }
 
-    /** Forgets entries above an index in every own segment. */
+    /** Removes the entries above an index from every own segment. */
     synchronized void cut(long lastKept) {
         for (int i = own.size() - 1; i >= 0; i--) {
             OffsetIndex offsets = own.get(i).offsets();
@@ -108,7 +111,7 @@ final class SegmentList {
         }
     }
 
-    /** The segment that holds an index. */
+    /** Returns the segment that contains the valid entry with an index, or null. */
     @Nullable
     Segment find(long index) {
         SegmentSearch now = search;
@@ -122,7 +125,7 @@ final class SegmentList {
         return search;
     }
 
-    /** Last entry of the own segments. */
+    /** Returns the last index in the own segments, or 0 if they are empty. */
     long lastIndex() {
         List<Segment> segments = own();
         for (int i = segments.size() - 1; i >= 0; i--) {

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.function.ToIntFunction;
 
 /**
- * Bounds of a {@link SegmentStore}.
+ * The sizes and limits of a {@link SegmentStore}.
  *
- * @param segmentBytes size of a segment file
- * @param spareSegments recycled files that are kept although the load does not need them
- * @param tailCacheBytes bytes of recent entries kept in memory
+ * @param segmentBytes the size of a segment file
+ * @param spareSegments the number of spare files that are kept even if the load does not need them
+ * @param tailCacheBytes the bytes of recent entries that are cached in memory
  * @param plainBytes returns the size of an entry after decompression
  */
 public record SegmentOptions(
@@ -21,7 +21,7 @@ public record SegmentOptions(
         }
     }
 
-    /** For a log without compressed entries. */
+    /** Creates the options of a log without compressed entries. */
     public SegmentOptions(int segmentBytes, int spareSegments, long tailCacheBytes) {
         this(segmentBytes, spareSegments, tailCacheBytes, ByteBuffer::remaining);
     }
@@ -30,7 +30,7 @@ public record SegmentOptions(
         return new SegmentOptions(segmentBytes, spareSegments, tailCacheBytes, size);
     }
 
-    /** The largest body that is sure to fit into an empty segment. */
+    /** Returns the size of the largest body that is certain to fit into an empty segment. */
     public int maxBodyBytes() {
         return segmentBytes - SegmentHeader.BYTES - 4096;
     }

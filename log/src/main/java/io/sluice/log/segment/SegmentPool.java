@@ -14,14 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spare files for segments to come: those of released segments, and one new sparse file ahead of need (ADR 0221).
+ * A pool of spare files for future segments. It contains the files of released segments, or one new sparse file that is
+ * created in advance (ADR 0221).
  *
- * <p>The newest spare is used first, so those that the load does not need grow old. A spare is <em>surplus</em> when
- * another one arrives {@link #UNUSED_S} after it, or when no segment was started for that long. The first condition
- * keeps the spares of a slow log, which releases many files at once and then needs long to use them up.
+ * <p>The newest spare is used first, so the spares that the load does not need grow old. A spare is <em>surplus</em>
+ * when another one arrives {@link #UNUSED_S} after it, or when no segment was started for that long. The first
+ * condition keeps the spares of a slow log, which releases many files at once and then takes long to use them.
  *
- * <p>*Invariants:* no file here has a second name or a reader. *Confined to:* any thread (synchronized around the
- * lists; work on files is outside).
+ * <p><em>Invariant:</em> no file in the pool has a second link or a reader. Safe for any thread. The lock guards only
+ * the lists, and file operations run outside it.
  */
 final class SegmentPool {
     static final String SPARE_SUFFIX = ".spare";
@@ -38,7 +39,7 @@ final class SegmentPool {
     /** Oldest first. */
     private final ArrayDeque<Spare> spares = new ArrayDeque<>();
 
-    /** Files that are partly given back already, or were made for another size of segments. */
+    /** Files that are already partly truncated, or were created for another segment size. */
     private final ArrayDeque<Spare> unusable = new ArrayDeque<>();
 
     /** Includes a file while it is being deleted, so that its space always counts either here or as free. */
@@ -85,7 +86,7 @@ final class SegmentPool {
         }
     }
 
-    /** A file of the right size whose content means nothing; now the caller's. */
+    /** Removes a file from the pool, or creates one. The file has the size of a segment, and arbitrary content. */
     Path take() throws IOException {
         for (Spare spare = pollNewest(); spare != null; spare = pollNewest()) {
             bytes.addAndGet(-spare.sizeBytes());
@@ -97,12 +98,15 @@ final class SegmentPool {
         return makeFile();
     }
 
-    /** An operator may have deleted it, or linked the data folder. Deleting our name does not alter that copy. */
+    /**
+     * Returns whether the spare still exists and has no other link. An operator may have deleted it, or hard-linked the
+     * data directory. Deleting the pool's link does not change such a copy.
+     */
     private boolean isOnlyOurs(Spare spare) throws IOException {
         return files.exists(spare.path()) && files.linkCount(spare.path()) <= 1;
     }
 
-    /** Has one spare ready. If that fails, the append that needs one will say so. */
+    /** Creates a spare if there is none. A failure is only logged, because the append that needs the file will fail. */
     void prepare() {
         try {
             if (recycles && count() == 0) {
@@ -113,7 +117,7 @@ final class SegmentPool {
         }
     }
 
-    /** Not filled with zeros: forcing them delays the forces of every log on the disk (ADR 0008). */
+    /** Creates a sparse file. Filling it with zeros would delay the fsyncs of every log on the disk (ADR 0008). */
     private Path makeFile() throws IOException {
         Path spare = nextSpare();
         Path temporary = directory.resolve(spare.getFileName() + TEMPORARY_SUFFIX);
@@ -131,7 +135,10 @@ final class SegmentPool {
         return spare;
     }
 
-    /** Takes a file that has no other name and no reader, and that no crash can give a segment's name again. */
+    /**
+     * Adds a file to the pool. The file must have no other link and no reader, and a crash must not be able to restore
+     * its name as a segment.
+     */
     void give(Path file) throws IOException {
         if (!recycles) {
             delete(file);
@@ -151,7 +158,7 @@ final class SegmentPool {
         owner.count(FileEvent.DELETED);
     }
 
-    /** Without recycling, released files are deleted, and none is made ahead of need. */
+    /** Enables or disables recycling. Without it, released files are deleted, and no file is created in advance. */
     void recycle(boolean wanted) {
         recycles = wanted;
     }
@@ -160,7 +167,7 @@ final class SegmentPool {
         nowS++;
     }
 
-    /** Frees at most so many bytes of one surplus file; returns whether there was one. */
+    /** Frees at most {@code maxBytes} of one surplus file. Returns whether there was such a file. */
     boolean shrink(long maxBytes) throws IOException {
         return free(pollSurplus(), maxBytes);
     }
@@ -196,7 +203,10 @@ final class SegmentPool {
         return !unusable.isEmpty() ? unusable.poll() : spares.size() > leftCount ? spares.poll() : null;
     }
 
-    /** {@link #keptCount} unused files stay, as a margin for a load that varies a little. */
+    /**
+     * Removes a surplus or unusable file, if there is one. {@link #keptCount} unused files stay, as a margin for a load
+     * that varies a little.
+     */
     private synchronized @Nullable Spare pollSurplus() {
         long judgedAtS = nowS - lastTakenS >= UNUSED_S ? nowS : lastAddedS;
         boolean surplus = spares.stream()

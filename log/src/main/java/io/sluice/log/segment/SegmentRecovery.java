@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the segments of a folder and makes the last one fit to go on with.
+ * Loads the segments of a directory at a start, and prepares the last one for further appends.
  *
- * <p>A sealed segment is taken by its footer: a few small reads, so gigabytes open in milliseconds; its bodies' CRCs
- * are checked when they are read. The last segment is scanned whole, even when it has a seal: seal and last batch are
- * forced together, so after a crash the seal may be there without the batch. A later segment is made only after that
- * force, so earlier seals can be trusted.
+ * <p>A sealed segment is loaded from its footer with a few small reads, so gigabytes open in milliseconds. The CRCs of
+ * its bodies are checked when they are read. The last segment is scanned completely, even if it has a seal: the seal
+ * and the last batch are fsynced together, so after a crash the seal may be present without the batch. The next segment
+ * is created only after that fsync, so earlier seals can be trusted.
  */
 final class SegmentRecovery {
     static final String SUFFIX = ".seg";
@@ -118,8 +118,8 @@ final class SegmentRecovery {
     }
 
     /**
-     * The last batch may be in memory only, and the next records will claim that it is on disk. A force alone is not
-     * enough: after a failed one, Linux keeps the pages readable but marks them clean.
+     * Rewrites and fsyncs the last batch. It may be only in the page cache, and the next records will state that it is
+     * on disk. An fsync alone is not enough: after a failed fsync, Linux keeps the pages readable but marks them clean.
      */
     private void writeAgain(LogFile file, int fromOffset, int toOffset) throws IOException {
         for (int at = fromOffset; at < toOffset; at += staging.capacity()) {

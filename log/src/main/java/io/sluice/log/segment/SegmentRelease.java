@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Releases segments that nothing needs: sealed, dead, and below the range's start as it is on disk.
+ * Releases the segments that are no longer needed: those that are sealed, dead, and below the durable start of the Raft
+ * range.
  *
- * <p>Their files go to {@link ReleasedFiles}. *Confined to:* {@link #releaseSome} on the maintenance thread, the rest
- * on any.
+ * <p>Their files go to {@link ReleasedFiles}. <em>Confined to:</em> the maintenance thread for {@link #releaseSome}.
+ * Any thread may call the other methods.
  */
 final class SegmentRelease {
-    /** Segments that share the forces of their folder. Each such force delays the appends of all logs. */
+    /**
+     * The number of segments that share the fsyncs of their directory. Each such fsync delays the appends of all logs.
+     */
     private static final int BATCH_COUNT = 64;
 
     private final SegmentList segments;
@@ -52,7 +55,7 @@ final class SegmentRelease {
         return true;
     }
 
-    /** Takes over a snapshot's segments, with nothing released meanwhile. */
+    /** Adopts a snapshot's segments. The lock prevents any release meanwhile. */
     synchronized void adopt(List<LinkedSegment> linked, Path folder) throws IOException {
         shared.adopt(linked, folder);
     }
@@ -64,8 +67,8 @@ final class SegmentRelease {
     }
 
     /**
-     * Segments that a snapshot's supersede are dead. Those that consensus discarded count within the bounds that the
-     * snapshot gives them.
+     * Marks as dead the sealed segments up to the index that the snapshot does not link. A linked segment below the
+     * Raft range is limited to the entries that the snapshot lists for it.
      */
     synchronized void keepOnly(List<LinkedSegment> linked, long index) {
         Map<Long, Long> lastByGeneration = new HashMap<>();
@@ -85,8 +88,9 @@ final class SegmentRelease {
     }
 
     /**
-     * An empty segment may still say that something in an earlier one was cut off: it goes only when there is no
-     * earlier one, not even after a crash in the same batch.
+     * Returns the next batch of segments that can be released. An empty segment may still record a truncation of an
+     * earlier segment. So it is released only when no earlier one exists, and not in the same batch, which a crash
+     * could undo in part.
      */
     private List<Segment> unused(long firstNeeded) {
         List<Segment> unused = new ArrayList<>();

@@ -6,24 +6,26 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment from its start, every CRC checked, up to the first record that is not whole.
+ * Reads a segment from its start, and checks every CRC, up to the first record that is not intact.
  *
- * <p>What comes after that is a torn tail or damage. It is <em>damage</em> when any record further on says that this
- * place had been forced before it was written ({@code forcedOffset}); it is <em>torn</em> otherwise, even when whole
- * records follow: pages that were not forced reach the disk in any order. So the last batch has no witness; a clean
- * close writes one.
+ * <p>The rest of the segment is a torn tail or damage. It is <em>damage</em> if a later record is a <em>witness</em>:
+ * its {@code forcedOffset} shows that the invalid bytes had been fsynced. Otherwise it is <em>torn</em>, even if intact
+ * records follow, because pages that were not fsynced reach the disk in any order. The last batch has no witness, so a
+ * clean close writes one.
  */
 final class SegmentScanner {
     private static final int CHUNK_BYTES = 1 << 20;
 
     /**
-     * @param endOffset where the next record would go
-     * @param forcedOffset up to it, a record witnesses that the file was forced
-     * @param lastCrc header CRC of the last whole record, 0 when there is none
+     * The result of a scan.
+     *
+     * @param endOffset the offset at which the next record would be written
+     * @param forcedOffset the offset up to which some record proves that the file was fsynced
+     * @param lastCrc the header CRC of the last intact record, or 0 if there is none
      * @param sealed whether that record is the seal
-     * @param tornBytes bytes of a torn tail that can still be recognised
-     * @param damagedAt offset of damage, or -1
-     * @param entries whole entries met, those that were cut off later too
+     * @param tornBytes the bytes of a torn tail that can still be recognized
+     * @param damagedAt the offset of damage, or -1
+     * @param entries the number of intact entries, including those that were truncated later
      */
     record Result(
             SegmentContent content,
@@ -93,7 +95,7 @@ final class SegmentScanner {
         return codec.get(chunk, at - chunkOffset);
     }
 
-    /** Looks through everything behind the last whole record for witnesses. */
+    /** Searches the bytes after the last intact record for a witness, to distinguish damage from a torn tail. */
     private Result ended(SegmentContent content, int end, int lastCrc) throws IOException {
         int tornEnd = end;
         for (int at = end; at <= header.sizeBytes() - RecordCodec.HEADER_BYTES; at += RecordCodec.ALIGNMENT) {
@@ -109,7 +111,7 @@ final class SegmentScanner {
         return new Result(content, end, forcedOffset, lastCrc, false, tornEnd - end, -1, entries);
     }
 
-    /** Makes the chunk hold {@code length} bytes from an offset, or as many as the file has. */
+    /** Loads {@code length} bytes from an offset into the chunk, or as many as the file has. */
     private void load(int offset, int length) throws IOException {
         if (offset >= chunkOffset && offset + length <= chunkOffset + chunk.limit()) {
             return;

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the segment of an index by binary search. Segments may overlap.
  *
- * <p>It stays right while entries are appended or cut off: a sealed segment only shrinks, and every search asks the
- * unsealed one. *Confined to:* any thread.
+ * <p>The search stays correct while entries are appended or truncated: a sealed segment only shrinks, and every search
+ * checks the unsealed segment. Safe for any thread.
  */
 final class SegmentSearch {
     private final List<Span> unsealed = new ArrayList<>(1);
     private final List<Span> byFirstIndex = new ArrayList<>();
 
-    /** For each of {@link #byFirstIndex}, the highest index in it or before it. */
+    /** For each element of {@link #byFirstIndex}, the highest index in that segment or an earlier element. */
     private final long[] reach;
 
     private record Span(Segment segment, int rank, long firstIndex) {}
 
-    /** @param segments of which a later one supersedes the earlier ones */
+    /** @param segments the segments, ordered so that a later one supersedes the earlier ones */
     SegmentSearch(List<Segment> segments) {
         for (int rank = 0; rank < segments.size(); rank++) {
             Segment segment = segments.get(rank);

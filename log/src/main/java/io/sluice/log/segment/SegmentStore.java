@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log's entries in segment files, found by index.
+ * Stores a log's entries in segment files, and finds them by index.
  *
- * <p>Consensus still needs the <em>range</em> {@code [firstIndex, lastIndex]}. Entries below it are readable as long as
- * their segment is kept. A segment is reused only when it is sealed, durably below the range, and marked dead
- * ({@link #markDead}).
+ * <p>The <em>range</em> {@code [firstIndex, lastIndex]} contains the entries that Raft still needs. Entries below it
+ * are readable as long as their segment exists. A segment is reused only when it is sealed, durably below the range,
+ * and marked dead ({@link #markDead}).
  *
- * <p>*Invariants:* what {@link #append} returned for is on disk; after a failed write or force every later change
- * fails. *Confined to:* changes from one thread at a time (synchronized), reads from any.
+ * <p><em>Invariants:</em> entries are on disk when {@link #append} returns. After a failed write or fsync, every later
+ * change fails. Changes are synchronized, and any thread may read.
  */
 public final class SegmentStore implements AutoCloseable {
     private static final int STAGING_BYTES = 1 << 20;
@@ -72,17 +72,17 @@ public final class SegmentStore implements AutoCloseable {
     }
 
     /**
-     * Opens and recovers.
+     * Opens a store, and recovers it from its files.
      *
-     * @param onFailure told, on another thread, when work in the background failed
-     * @throws io.sluice.log.api.DamagedLogException when something that had been forced is not there as written
+     * @param onFailure is called on another thread if background work fails
+     * @throws io.sluice.log.api.DamagedLogException if fsynced data is missing or corrupt
      */
     public static SegmentStore open(
             FileLayer files, Path directory, SegmentOptions options, Consumer<Throwable> onFailure) throws IOException {
         return open(files, directory, options, onFailure, PoolOwner.NONE);
     }
 
-    /** The same for a running node, which also looks after the {@link #spares}. */
+    /** Opens the store of a running node, which also manages the {@link #spares}. */
     public static SegmentStore open(
             FileLayer files, Path directory, SegmentOptions options, Consumer<Throwable> onFailure, PoolOwner owner)
             throws IOException {
@@ -90,7 +90,7 @@ public final class SegmentStore implements AutoCloseable {
         return recovered(new SegmentStore(files, directory, options, maintenance, owner));
     }
 
-    /** With background work run as the caller says: a test wants the same order each time. */
+    /** Opens a store whose background work the caller controls, so that a test gets the same order each time. */
     static SegmentStore open(FileLayer files, Path directory, SegmentOptions options, Maintenance maintenance)
             throws IOException {
         return recovered(new SegmentStore(files, directory, options, maintenance, PoolOwner.NONE));
@@ -107,7 +107,7 @@ public final class SegmentStore implements AutoCloseable {
         return store;
     }
 
-    /** Makes the folder of a store without entries, whose first one will have that index. */
+    /** Creates the directory of an empty store, whose first entry will have the given index. */
     public static void createEmpty(FileLayer files, Path directory, long nextIndex) throws IOException {
         files.createDirectories(directory);
         IndexRange range = new IndexRange(new SmallFile(files, directory.resolve("range")));
@@ -136,7 +136,7 @@ public final class SegmentStore implements AutoCloseable {
         return range.last();
     }
 
-    /** Appends entries that follow each other and the last one; they are on disk when this returns. */
+    /** Appends consecutive entries after the last entry. They are on disk when this returns. */
     public synchronized void append(List<LogRecord> records) throws IOException {
         change(() -> {
             long last = range.last();
@@ -164,7 +164,7 @@ public final class SegmentStore implements AutoCloseable {
         return activeBytes >= options.segmentBytes() - options.segmentBytes() / 8;
     }
 
-    /** Changes whenever an append starts a segment. */
+    /** Returns the number of the next segment, which changes whenever an append starts a segment. */
     public synchronized long nextSequence() {
         return nextSequence;
     }
@@ -201,7 +201,7 @@ public final class SegmentStore implements AutoCloseable {
         return new SegmentWriter(segment, staging, SegmentHeader.BYTES, 0);
     }
 
-    /** Takes entries above an index out of the log; durable when this returns. */
+    /** Removes the entries above an index from the log. The removal is durable when this returns. */
     public synchronized void truncateSuffix(long lastKept) throws IOException {
         if (lastKept >= range.last()) {
             return;
@@ -214,14 +214,14 @@ public final class SegmentStore implements AutoCloseable {
         });
     }
 
-    /** Moves the range's start; what lies below stays readable until its segment is released. */
+    /** Moves the range's start. Entries below it stay readable until their segment is released. */
     public synchronized void truncatePrefix(long firstKept) throws IOException {
         if (firstKept <= range.first()) {
             return;
         }
         if (firstKept > range.last()) {
             change(() -> {
-                // First: a release that is under way may save the new start at any time.
+                // Seal first, because a running release may save the new start at any time.
                 sealActive();
                 range.setFirst(firstKept);
                 range.save();
@@ -233,9 +233,9 @@ public final class SegmentStore implements AutoCloseable {
     }
 
     /**
-     * The log goes on at an index: its range becomes empty.
+     * Empties the range, so that the log continues at {@code nextIndex}.
      *
-     * @param lastKept entries above it, which may contradict the log that we now follow, are no longer readable
+     * @param lastKept the last old entry that stays readable; later ones may contradict the leader's log
      */
     public synchronized void reset(long nextIndex, long lastKept) throws IOException {
         change(() -> {
@@ -249,7 +249,10 @@ public final class SegmentStore implements AutoCloseable {
         });
     }
 
-    /** Before the log goes on at a later index: a segment never holds a gap, so that its bounds tell what it holds. */
+    /**
+     * Seals the active segment unless it is empty. The log must do this before it skips indexes, because a segment must
+     * contain every index between its bounds.
+     */
     private void sealActive() throws IOException {
         if (writer != null && !writer.segment().offsets().isEmpty()) {
             writer.seal();
@@ -263,13 +266,13 @@ public final class SegmentStore implements AutoCloseable {
         target.force();
     }
 
-    /** An entry that is held, in the range or below it, or null. */
+    /** Reads an entry in the range or below it. Returns null if the store does not have the entry. */
     public @Nullable LogRecord read(long index) throws IOException {
         LogRecord cached = cache.get(index);
         return cached != null ? cached : read(index, windows.get());
     }
 
-    /** Like {@link #read}, reading ahead: for who reads entry after entry. */
+    /** As {@link #read}, with a large read-ahead for callers that read entries in sequence. */
     public @Nullable LogRecord readForward(long index) throws IOException {
         LogRecord cached = cache.get(index);
         if (cached != null) {
@@ -289,7 +292,7 @@ public final class SegmentStore implements AutoCloseable {
         return cache.get(index);
     }
 
-    /** Indexes of the configuration entries in the range, rising. */
+    /** Returns the indexes of the configuration entries in the range, in ascending order. */
     public List<Long> configurations() {
         List<Long> found = new ArrayList<>();
         for (Segment segment : segments.own()) {
@@ -300,7 +303,7 @@ public final class SegmentStore implements AutoCloseable {
         return found;
     }
 
-    /** The sealed segments that are not dead, oldest first. */
+    /** Returns the sealed segments that are not dead, oldest first. */
     public List<SegmentInfo> sealed() {
         return segments.all().stream()
                 .filter(segment -> segment.isSealed() && !segment.isDead())
@@ -308,7 +311,10 @@ public final class SegmentStore implements AutoCloseable {
                 .toList();
     }
 
-    /** Every segment, the one being written too, that holds entries up to an index: only those count. */
+    /**
+     * Returns the segments that are not dead and have entries up to an index, including the active segment. Each
+     * description is limited to those entries.
+     */
     public List<SegmentInfo> upTo(long index) {
         return segments.all().stream()
                 .filter(segment -> !segment.isDead())
@@ -317,7 +323,7 @@ public final class SegmentStore implements AutoCloseable {
                 .toList();
     }
 
-    /** Links a segment's file into a snapshot's folder, after sealing it if it is being written. */
+    /** Links a segment's file into a snapshot's directory. Seals the segment first if it is the active one. */
     public void link(String name, Path link) throws IOException {
         Segment segment = segments.named(name);
         if (segment == null) {
@@ -337,9 +343,9 @@ public final class SegmentStore implements AutoCloseable {
     }
 
     /**
-     * Repairs a damaged record, here or in a snapshot's segments. Blocks while other replicas are asked.
+     * Repairs a damaged record of this store or of a snapshot's segments. Blocks while other replicas are asked.
      *
-     * @return whether reading on makes sense
+     * @return whether the read should be repeated
      */
     public boolean repair(DamagedLogException damage, RecordSource source) throws IOException {
         Path path = Path.of(damage.file());
@@ -351,13 +357,16 @@ public final class SegmentStore implements AutoCloseable {
         return RecordRepair.repairClosed(files, damage, source);
     }
 
-    /** No durable state refers to these segments, now or ever again. They are released once the range is past them. */
+    /** Marks segments to which no durable state refers, now or later. They are released once the range is past them. */
     public void markDead(Collection<String> names) {
         release.markDead(Set.copyOf(names));
         maintenance.repeat(release::releaseSome);
     }
 
-    /** Of the sealed segments up to this index only these, a durable snapshot's, are valid; others may differ. */
+    /**
+     * Marks the sealed segments up to an index as dead, except the given segments of a durable snapshot. The others may
+     * contradict that snapshot.
+     */
     public void keepOnly(List<LinkedSegment> linked, long index) {
         release.keepOnly(linked, index);
         maintenance.repeat(release::releaseSome);
@@ -367,7 +376,7 @@ public final class SegmentStore implements AutoCloseable {
         return spares;
     }
 
-    /** Starts a new segment, so that the active one can be released, unless that would free next to nothing. */
+    /** Starts a new segment, so that the active one can be released, unless that would free very little space. */
     public synchronized void rollOver() throws IOException {
         if (writer != null && writer.position() >= ROLL_OVER_BYTES) {
             change(() -> {
@@ -379,12 +388,12 @@ public final class SegmentStore implements AutoCloseable {
         }
     }
 
-    /** Runs a task when the background work handed over so far is done, or the store is closed. */
+    /** Runs a task when the background work that is queued so far has finished, or the store is closed. */
     public void afterMaintenance(Runnable task) {
         maintenance.after(task);
     }
 
-    /** Bytes appended since the store was opened. */
+    /** Returns the bytes that were appended since the store was opened. */
     public long appendedBytes() {
         return appendedBytes;
     }
@@ -397,12 +406,12 @@ public final class SegmentStore implements AutoCloseable {
         return pool.count();
     }
 
-    /** Each file once, however many names it has. */
+    /** Returns the size of all segment files and spare files. A file with several links is counted once. */
     public long diskBytes() {
         return segments.fileBytes() + released.bytes() + pool.bytes();
     }
 
-    /** Writes a witness that the last batch was forced, and closes. */
+    /** Writes a record which proves that the last batch was fsynced, and closes the files. */
     @Override
     public synchronized void close() throws IOException {
         maintenance.close();
@@ -436,7 +445,7 @@ public final class SegmentStore implements AutoCloseable {
         }
     }
 
-    /** Something that alters the files. */
+    /** An operation that changes the files. */
     private interface Change {
         void run() throws IOException;
     }

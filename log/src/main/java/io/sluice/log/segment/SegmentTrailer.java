@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The last bytes of a sealed segment: where its seal is, so that opening it needs few small reads and no scan. */
+/**
+ * Reads and writes the last bytes of a sealed segment, which contain the offset of its seal. With them, opening the
+ * segment takes a few small reads and no scan.
+ */
 final class SegmentTrailer {
     static final int BYTES = 16;
     private static final int MAGIC = 0x5EA1;
-    /** Far above the seal of the largest segment; a bound for what a wrong trailer could make us read. */
+    /** Limits the read that a corrupt trailer could cause. It is far above the seal of the largest segment. */
     private static final int MAX_SEAL_BYTES = 4 << 20;
 
     private SegmentTrailer() {}
@@ -20,7 +23,7 @@ final class SegmentTrailer {
         file.write(out.flip(), header.sizeBytes() - BYTES);
     }
 
-    /** The content that the footer describes, or null when there is no valid seal: then the segment must be scanned. */
+    /** Reads the content summary from the seal. Returns null if no valid seal is found, so that a scan is needed. */
     static @Nullable SegmentContent read(LogFile file, SegmentHeader header) throws IOException {
         int at = sealOffset(file, header);
         if (at < SegmentHeader.BYTES || at > header.sizeBytes() - BYTES - RecordCodec.HEADER_BYTES) {
@@ -44,7 +47,7 @@ final class SegmentTrailer {
         return content;
     }
 
-    /** Where the trailer says that the seal is; -1 without a trailer. */
+    /** Returns the offset of the seal according to the trailer, or -1 if there is no trailer. */
     static int sealOffset(LogFile file, SegmentHeader header) throws IOException {
         ByteBuffer trailer = ByteBuffer.allocate(BYTES);
         file.read(trailer, header.sizeBytes() - BYTES);

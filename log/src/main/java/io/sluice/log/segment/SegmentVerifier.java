@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a log's folder as recovery would, but every segment whole, and goes on after damage. */
+/** Checks a log's directory offline. Unlike recovery, it scans every segment completely, and continues after damage. */
 public final class SegmentVerifier {
     private final FileLayer files;
     private final Path log;
@@ -104,7 +104,7 @@ public final class SegmentVerifier {
         }
     }
 
-    /** Something that may find damage. */
+    /** A check that may throw {@link DamagedLogException}. */
     private interface Check {
         void run() throws IOException;
     }

@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Appends records to one segment through a staging buffer: a batch becomes few large writes and one force.
+ * Appends records to one segment through a staging buffer, so that a batch takes a few large writes and one fsync.
  *
- * <p>The copy into the staging buffer is the one that Java makes anyway when it writes a heap buffer; here its memory
- * is small, reused and warm.
+ * <p>The copy into the staging buffer replaces the copy that Java makes when it writes a heap buffer. The staging
+ * buffer is small and reused, so it stays in the CPU's cache.
  *
- * <p>The first write into a block fills it up with zeros. Otherwise the system would first read that block of a
- * recycled file from the disk, unless it still has it in memory.
+ * <p>The first write into a block pads the block with zeros. Otherwise the operating system would first read that block
+ * of a recycled file from the disk, unless it is still cached.
  *
- * <p>*Confined to:* the store's writer thread.
+ * <p><em>Confined to:</em> the store's writer thread.
  */
 final class SegmentWriter {
     static final int BLOCK_BYTES = 4096;
@@ -42,7 +42,7 @@ final class SegmentWriter {
         return stagedAt + staging.position();
     }
 
-    /** Whether a record fits and leaves room for the seal, its trailer and a marker at close. */
+    /** Returns whether a record fits, and leaves space for the seal, the trailer and the record of a clean close. */
     boolean fits(int bodyLength) {
         long needed = (long) RecordCodec.recordBytes(bodyLength)
                 + RecordCodec.recordBytes(segment.content.encodedBytes())
@@ -106,19 +106,19 @@ final class SegmentWriter {
         return (offset + BLOCK_BYTES - 1) & -BLOCK_BYTES;
     }
 
-    /** Leaves room for the zeros. */
+    /** Clears the staging buffer, and keeps its last block free for the padding. */
     private void clearStaging() {
         staging.clear().limit(staging.capacity() - BLOCK_BYTES);
     }
 
-    /** Everything put so far is on disk when this returns. */
+    /** Writes and fsyncs all staged records. */
     void force() throws IOException {
         flush();
         segment.file().force();
         segment.setForcedOffset(stagedAt);
     }
 
-    /** Writes the footer and forces; nothing can be put afterwards. */
+    /** Writes the footer and the trailer, and fsyncs the file. No record can be added afterwards. */
     void seal() throws IOException {
         int offset = position();
         long last = segment.offsets().last();

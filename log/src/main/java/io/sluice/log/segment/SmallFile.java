@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A few bytes replaced as a whole: a crash leaves the old content or the new, never a mixture, and a CRC tells rot. */
+/**
+ * A small file that is replaced atomically. A crash leaves either the old or the new content, and a CRC detects
+ * corruption.
+ */
 public final class SmallFile {
     private static final int MAGIC = 0x534C4631;
     private static final int OVERHEAD_BYTES = 2 * Integer.BYTES;
@@ -23,7 +26,7 @@ public final class SmallFile {
         this.path = path;
     }
 
-    /** The content, or null when it was never written. */
+    /** Returns the content, or null if the file was never written. */
     public synchronized @Nullable ByteBuffer read() throws IOException {
         if (!files.exists(path)) {
             return null;

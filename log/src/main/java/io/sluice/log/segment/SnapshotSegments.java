@@ -12,20 +12,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Segments shared with snapshots by hard links.
+ * Manages the segments that a store shares with its snapshots through hard links.
  *
- * <p><b>Why a linked file is never altered.</b> A link shares the bytes, so nothing may be written to a file that a
- * snapshot links. A segment is linked only after it is sealed: nothing is appended to it any more. The one other writer
- * is the pool, which hands a released file on to be written again. A released file goes there only when no folder below
- * {@code snapshots} has its link, the file system knows no other name of it, and the reads through former links have
- * ended ({@link ReleasedFiles}). That is asked after the segment was retired, and {@link Segment#linkTo} refuses a
- * retired one: so no link can appear later. The folders themselves are the record of what is linked, so a restart has
- * nothing to rebuild; a link is named by the generation of its file, which is never used twice. A link whose deletion
- * a crash undoes belongs to a backup, or to a snapshot older than the newest one, whose name was durable before
- * anything was released. A start deletes both, unread.
+ * <p><b>Why a linked file is never altered.</b> A link shares the file's bytes, so nothing may be written to a file
+ * that a snapshot links. A segment is linked only after it is sealed, so nothing more is appended to it. The only other
+ * writer is a new segment that reuses a released file from the pool. A released file enters the pool only when no
+ * directory below {@code snapshots} links it, the file system reports no other link, and the reads through former links
+ * have ended ({@link ReleasedFiles}). That check runs after the segment was retired, and {@link Segment#linkTo} refuses
+ * a retired segment, so no link can appear later.
  *
- * <p><b>Installed segments</b> are those of a snapshot that this store does not hold already. They are linked into the
- * store's folder, and are valid within the bounds of their name.
+ * <p>The directories themselves record what is linked, so a restart has nothing to rebuild. A link is named by the
+ * generation of its file, which is never used twice. A crash can undo the deletion of a link. Such a link belongs to a
+ * backup, or to a snapshot older than the newest one, whose name was durable before anything was released. A start
+ * deletes both without reading them.
+ *
+ * <p><b>Installed segments</b> are the segments of a snapshot that this store did not have. They are linked into the
+ * store's directory, and are valid within the range in their name.
  */
 final class SnapshotSegments {
     static final String FOLDER = "segments";
@@ -41,13 +43,14 @@ final class SnapshotSegments {
         this.segments = segments;
     }
 
-    /** Those of the files that neither a snapshot, finished or not, nor a backup, nor a segment has a name for. */
+    /** Returns the generations that no segment, backup or snapshot links. Unfinished snapshots count too. */
     List<Long> unlinked(Collection<Long> generations) throws IOException {
         if (generations.isEmpty()) {
             return List.of();
         }
         List<String> folders = files.list(snapshots);
-        // The folders first: a file that is being installed gets its segment's name before it loses its link.
+        // Check the directories first, because a file that is being installed becomes a segment before it loses its
+        // link.
         List<Long> unlinked = generations.stream()
                 .filter(generation -> folders.stream().noneMatch(folder -> links(folder, generation)))
                 .filter(generation -> !segments.holds(generation))
@@ -60,14 +63,14 @@ final class SnapshotSegments {
         return files.exists(snapshots.resolve(folder).resolve(FOLDER).resolve(LinkedSegment.fileName(generation)));
     }
 
-    /** The newest snapshot's name is durable when this returns: what a crash may bring back is older. */
+    /** Makes the newest snapshot's name durable, so that a crash can bring back only older snapshots. */
     void forceSnapshotNames() throws IOException {
         if (files.exists(snapshots)) {
             files.forceDirectory(snapshots);
         }
     }
 
-    /** Loads what earlier snapshots brought. */
+    /** Loads the segments that earlier snapshots have installed. */
     void recover() throws IOException {
         for (String name : names(files, directory)) {
             segments.install(open(files, segments.open, directory.resolve(name)));
@@ -81,7 +84,7 @@ final class SnapshotSegments {
                 .toList();
     }
 
-    /** Takes over those segments of a snapshot that are not held; durable when this returns. */
+    /** Installs those segments of a snapshot that the store lacks. They are durable when this returns. */
     void adopt(List<LinkedSegment> linked, Path folder) throws IOException {
         Map<Long, List<Segment>> byGeneration =
                 segments.all().stream().collect(Collectors.groupingBy(segment -> segment.header.generation()));
@@ -122,7 +125,10 @@ final class SnapshotSegments {
         segments.install(open(files, segments.open, path));
     }
 
-    /** The trailer may be missing: a crash can lose it alone, and then the seal is found by a scan each time. */
+    /**
+     * Reads the content summary of a sealed segment, or returns null if it has no seal. A crash can lose the trailer
+     * alone, and the seal is then found by a scan each time.
+     */
     private static @Nullable SegmentContent content(LogFile file, SegmentHeader header) throws IOException {
         SegmentContent content = SegmentTrailer.read(file, header);
         if (content != null) {

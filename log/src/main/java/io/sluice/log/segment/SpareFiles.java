@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A store's spare files, as the node sees them that looks after the disk's space.
+ * The view of a store's spare files through which the node manages its disk space.
  *
- * <p>*Invariants:* no file is touched once the store is closed. *Confined to:* any thread.
+ * <p><em>Invariant:</em> no file is changed once the store is closed. Safe for any thread.
  */
 public final class SpareFiles {
     public static final String SUFFIX = SegmentPool.SPARE_SUFFIX;
@@ -21,22 +21,22 @@ public final class SpareFiles {
         this.released = released;
     }
 
-    /** Whether a file of a store's folder is spare, or will be. A copy of the store can leave it out. */
+    /** Returns whether a file in a store's directory is spare or released. A copy of the store can omit such a file. */
     public static boolean holdsNoEntries(String name) {
         return name.endsWith(SegmentPool.SPARE_SUFFIX) || ReleasedFiles.isName(name);
     }
 
-    /** The size of the files that can be deleted at any moment. A sparse one frees less. */
+    /** Returns the size of the files that can be deleted at any moment. Deleting a sparse file frees less. */
     public long bytes() {
         return closed ? 0 : pool.bytes();
     }
 
-    /** Says whether the files of released segments are kept for reuse, or deleted to make room. */
+    /** Sets whether the files of released segments are kept for reuse, or deleted to free space. */
     public void recycle(boolean wanted) {
         pool.recycle(wanted);
     }
 
-    /** Ages the spare files, and adds those whose last link has gone. */
+    /** Ages the spare files by one second, and adds the released files whose last link is gone. */
     public void secondPassed() throws IOException {
         whileOpen(() -> {
             pool.secondPassed();
@@ -45,15 +45,16 @@ public final class SpareFiles {
         });
     }
 
-    /** Frees at most so many bytes that the load has not needed lately; returns whether there were any. */
+    /** Frees at most {@code maxBytes} of the files that were not needed recently. Returns whether there were any. */
     public boolean shrink(long maxBytes) throws IOException {
         return whileOpen(() -> pool.shrink(maxBytes));
     }
 
     /**
-     * Deletes one file, needed or not; returns whether there was one. Waits for no other work on files.
+     * Deletes one spare file, even if it is not surplus, and returns whether there was one. Does not wait for other
+     * file operations.
      *
-     * @param evenTheLast also those of {@link SegmentOptions#spareSegments}
+     * @param evenTheLast whether the files that {@link SegmentOptions#spareSegments} keeps may be deleted too
      */
     public boolean deleteOne(boolean evenTheLast) throws IOException {
         return whileOpen(() -> pool.deleteOne(evenTheLast));

@@ -6,11 +6,12 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest entries in memory, the very buffers that were appended, bounded in bytes and in number. A compressed entry
- * also counts with its plain size, since the machine keeps that form for as long as the entry is here.
+ * Caches the newest entries in memory, limited in bytes and in number. It keeps the appended buffers without copying
+ * them. A compressed entry also counts with its uncompressed size, because the machine keeps the uncompressed copy for
+ * as long as the entry is cached.
  *
- * <p>*Confined to:* one writer; {@link #get} from any thread without a lock: a slot is looked up by index and says
- * whose it is.
+ * <p><em>Confined to:</em> one writer. Any thread may call {@link #get} without a lock, because the record in each slot
+ * carries its own index.
  */
 final class TailCache {
     private static final int SLOTS = 1 << 15;
@@ -50,7 +51,7 @@ final class TailCache {
         next++;
     }
 
-    /** Forgets entries above an index. */
+    /** Removes the entries above an index. */
     void cut(long lastKept) {
         while (next > first && next - 1 > lastKept) {
             drop(--next);

@@ -7,16 +7,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Sealed segments without what follows their seal: padding, or old records of a recycled file. */
+/**
+ * Measures, checks and restores the <em>trimmed</em> segments of a backup. These are sealed segments without the bytes
+ * after their seal, which are padding or old records of a recycled file.
+ */
 public final class TrimmedSegments {
     private TrimmedSegments() {}
 
-    /** The name under which a store finds these entries when it opens. */
+    /** Returns the file name under which a store loads these entries when it opens. */
     public static String name(LinkedSegment segment) {
         return InstalledName.of(segment);
     }
 
-    /** The size of a sealed segment up to the end of its seal. */
+    /** Returns the size of a sealed segment up to the end of its seal. */
     public static long usedBytes(Path path) throws IOException {
         try (LogFile file = FileLayer.disk().open(path, false)) {
             SegmentHeader header = SegmentHeader.read(file, path);
@@ -37,7 +40,7 @@ public final class TrimmedSegments {
         }
     }
 
-    /** Checks a trimmed segment, and gives it back its size and trailer. */
+    /** Checks a trimmed segment, and restores its size and trailer. */
     public static void expand(Path path) throws IOException {
         try (LogFile file = FileLayer.disk().open(path, true)) {
             SegmentScanner.Result found = scan(file, path);

@@ -1,5 +1,5 @@
 /**
- * Append-only segment files: the log's records on disk, found again by index. Knows nothing of consensus.
+ * Stores a log's records in append-only segment files, and finds them by index. This package does not depend on JRaft.
  * {@code SegmentHeader}, {@code RecordCodec} and {@code SegmentTrailer} define the format (ADR 0008).
  */
 @NullMarked

@@ -10,10 +10,10 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the disk.
+ * An open file of the operating system.
  *
- * <p>Java closes a channel when a thread that reads through it is interrupted. So reads have a channel of their own,
- * opened again when that happens, and an interrupted reader can never take the writer's channel away.
+ * <p>Java closes a channel when a thread that reads through it is interrupted. So reads have their own channel, which
+ * is reopened when that happens, and an interrupted reader cannot close the writer's channel.
  */
 final class DiskFile implements LogFile {
     private final Path path;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@link FileLayer} on the operating system's files. */
+/** Implements {@link FileLayer} on the operating system's files. */
 final class DiskFileLayer implements FileLayer {
     @Override
     public LogFile open(Path file, boolean writable) throws IOException {
@@ -60,7 +60,7 @@ final class DiskFileLayer implements FileLayer {
         if (parent != null) {
             createDirectories(parent);
         }
-        // Unlike createDirectory, this accepts a folder that another node has made meanwhile.
+        // Unlike createDirectory, this accepts a directory that another node has created meanwhile.
         Files.createDirectories(directory);
         if (parent != null) {
             forceDirectory(parent);
@@ -108,9 +108,9 @@ final class DiskFileLayer implements FileLayer {
 
     @Override
     public long freeBytes(Path directory) throws IOException {
-        // Asked every second: looking the file store up reads the table of mounts.
+        // This is called every second, and looking up the file store would read the mount table each time.
         long bytes = directory.toFile().getUsableSpace();
-        // 0 also where it can't be told: the file store says why.
+        // The result is also 0 after an error. The file store then throws an exception with the cause.
         return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     }
 
@@ -122,7 +122,7 @@ final class DiskFileLayer implements FileLayer {
         try {
             lock = channel.tryLock();
         } catch (OverlappingFileLockException heldInThisProcess) {
-            // reported below, like a lock that another process holds
+            // This is reported below, like a lock of another process.
         }
         if (lock == null) {
             channel.close();

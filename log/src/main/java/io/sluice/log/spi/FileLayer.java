@@ -7,65 +7,65 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Every touch of the disk that the log's durability rests on, so that a test can lose at a crash whatever was not
- * forced.
+ * The file operations on which the log's durability depends. A test can replace them, to simulate a crash that loses
+ * all data that was not fsynced.
  *
  * <p>Obligations of an implementation:
  *
  * <ol>
- *   <li>Bytes of a file survive a crash once {@link LogFile#force} has returned after they were written; before that
- *   any part may survive.
- *   <li>A name that was created, renamed, linked or deleted is so after a crash once {@link #forceDirectory} of its
- *   folder has returned; before that either state may be found.
+ *   <li>Written bytes survive a crash once a later {@link LogFile#force} has returned. Before that, any part of them
+ *       may survive.
+ *   <li>The creation, rename, link or deletion of a name survives a crash once {@link #forceDirectory} of its directory
+ *       has returned. Before that, either state may be found.
  *   <li>A rename over an existing name is atomic.
  * </ol>
  */
 public interface FileLayer {
-    /** Opens an existing file for reading, or for both when {@code writable}. */
+    /** Opens an existing file for reading, and also for writing if {@code writable} is true. */
     LogFile open(Path file, boolean writable) throws IOException;
 
-    /** Creates a file, empty even if it was there, for reading and writing. */
+    /** Creates an empty file for reading and writing. An existing file is truncated. */
     LogFile create(Path file) throws IOException;
 
     boolean exists(Path file);
 
     long sizeBytes(Path file) throws IOException;
 
-    /** Names directly in a folder, in no order; nothing when it does not exist. */
+    /** Returns the names in a directory, in no particular order, or an empty list if it does not exist. */
     List<String> list(Path directory) throws IOException;
 
-    /** Makes a folder and its parents and forces their names. */
+    /** Creates a directory and its parents, and fsyncs their names. */
     void createDirectories(Path directory) throws IOException;
 
     void rename(Path from, Path to) throws IOException;
 
-    /** Gives a file a second name. */
+    /** Creates a hard link to a file. */
     void link(Path existing, Path link) throws IOException;
 
-    /** How many names a file has; 1 where the file system does not tell. */
+    /** Returns the number of hard links to a file, or 1 if the file system does not report it. */
     int linkCount(Path file) throws IOException;
 
-    /** Cuts a file that is not open down to a size. After a crash it may have either size. */
+    /** Truncates a file that is not open. After a crash, the file may have either size. */
     void truncate(Path file, long sizeBytes) throws IOException;
 
     void delete(Path file) throws IOException;
 
     void forceDirectory(Path directory) throws IOException;
 
-    /** Bytes that the file system of this folder has left for us. */
+    /** Returns the bytes that this process can still use on the directory's file system. */
     long freeBytes(Path directory) throws IOException;
 
-    /** Takes the folder for this process until closed; throws when another holds it. */
+    /** Locks the directory until the result is closed. Throws if it is locked already. */
     Closeable lock(Path directory) throws IOException;
 
-    /** The operating system's file system. */
+    /** Returns the operating system's file system. */
     static FileLayer disk() {
         return new DiskFileLayer();
     }
 
     /**
-     * The layer whose class the system property {@code sluice.fileLayer} names, by which a test gives a node a disk
-     * that is slow or fails; {@link #disk} without it.
+     * Returns the layer whose class the system property {@code sluice.fileLayer} names, or {@link #disk} if it is not
+     * set. Tests use the property to give a node a slow or failing disk.
      */
     static FileLayer configured() {
         String name = System.getProperty("sluice.fileLayer", "");
@@ -82,7 +82,7 @@ public interface FileLayer {
         }
     }
 
-    /** An open file; reads from any thread, writes from one at a time. */
+    /** An open file. Any thread may read it, and one thread at a time may write it. */
     interface LogFile extends Closeable {
         /** Reads until the buffer is full or the file ends; returns the bytes read. */
         int read(ByteBuffer target, long offsetBytes) throws IOException;

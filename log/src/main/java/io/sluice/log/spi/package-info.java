@@ -1,4 +1,4 @@
-/** What the log needs from the outside and lets others replace: the file system. */
+/** The file system interface of the log, which tests can replace. */
 @NullMarked
 package io.sluice.log.spi;
 

@@ -3,25 +3,51 @@ package io.sluice.log.api.health;
 import java.util.Locale;
 
 /**
- * A reason for which a node is unhealthy. Nodes exchange the labels of these constants, so the names must not change.
- * <p>A problem is confirmed once its condition has lasted for {@code confirmMs}, and ends once the condition has been
- * absent for {@code healMs}.
+ * A problem that a node's health check can detect. Nodes exchange the labels, so the constants' names never change.
+ *
+ * <p>A problem is <em>confirmed</em> once it has lasted {@code confirmMs}, and stays confirmed until it has been absent
+ * for {@code healMs}.
  */
 public enum HealthProblem {
-    DISK_STALLED(true, 0, 5_000, "a read or write of the disk has taken more than 5 s"),
-    APPLY_STALLED(true, 0, 5_000, "applying an entry of a log has taken more than 5 s"),
-    COLLECTOR_THRASHING(true, 2_000, 5_000, "the heap is nearly full, and the garbage collector thrashes"),
-    NO_LEADER(true, 1_250, 0, "the node reaches no leader now"),
-    /** Is confirmed later than {@link #LINK_CUT}, so that the leadership can move before clients have to. */
-    LEADER_UNREACHABLE(true, 5_000, 0, "the node does not reach a leader that other nodes reach"),
+    DISK_STALLED(
+            /* grave= */ true,
+            /* confirmMs= */ 0,
+            /* healMs= */ 5_000,
+            "a read or write of the disk has taken more than 5 s"),
+    APPLY_STALLED(
+            /* grave= */ true,
+            /* confirmMs= */ 0,
+            /* healMs= */ 5_000,
+            "applying an entry of a log has taken more than 5 s"),
+    COLLECTOR_THRASHING(
+            /* grave= */ true,
+            /* confirmMs= */ 2_000,
+            /* healMs= */ 5_000,
+            "the heap is nearly full, and the garbage collector thrashes"),
+    NO_LEADER(/* grave= */ true, /* confirmMs= */ 1_250, /* healMs= */ 0, "the node reaches no leader now"),
+    /** Confirmed later than {@link #LINK_CUT}, so that the leadership can move before clients have to. */
+    LEADER_UNREACHABLE(
+            /* grave= */ true,
+            /* confirmMs= */ 5_000,
+            /* healMs= */ 0,
+            "the node does not reach a leader that other nodes reach"),
     CONTROL_STALE(
-            true,
-            0,
-            0,
-            "the node has had no contact with the control shard's leader for 5 s, or its changes do not" + " arrive"),
-    DISK_SLOW(false, 6_000, 5_000, "reads or writes of the disk keep taking more than 1 s"),
-    DISK_SHORT(false, 2_000, 5_000, "the disk has less free space than its reserve"),
-    LINK_CUT(false, 3_000, 5_000, "the Raft port or the bus port is blocked to or from");
+            /* grave= */ true,
+            /* confirmMs= */ 0,
+            /* healMs= */ 0,
+            "the node has had no contact with the control shard's leader for 5 s, or its changes do not arrive"),
+    DISK_SLOW(
+            /* grave= */ false,
+            /* confirmMs= */ 6_000,
+            /* healMs= */ 5_000,
+            "reads or writes of the disk keep taking more than 1 s"),
+    DISK_SHORT(
+            /* grave= */ false, /* confirmMs= */ 2_000, /* healMs= */ 5_000, "the disk has less free space than its reserve"),
+    LINK_CUT(
+            /* grave= */ false,
+            /* confirmMs= */ 3_000,
+            /* healMs= */ 5_000,
+            "the Raft port or the bus port is blocked to or from");
 
     final long confirmMs;
     final long healMs;
@@ -36,8 +62,7 @@ public enum HealthProblem {
     }
 
     /**
-     * Returns whether the problem prevents the node from serving clients. The other problems only make the node a worse
-     * leader.
+     * Returns whether the problem prevents the node from serving clients. Other problems only make it a worse leader.
      */
     public boolean isGrave() {
         return grave;

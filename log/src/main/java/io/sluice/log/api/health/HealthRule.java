@@ -14,19 +14,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one node from what it observes of itself and hears of the others.
+ * Decides how a node reacts to its health, from its own measurements and the vitals of the other nodes. The node can
+ * report itself unready, disconnect its clients, transfer its leaderships, mute its replicas, or exit.
  *
- * <p><em>Invariants:</em> a node gives work up only for a problem that is confirmed and still present, and only to
- * nodes without a sign of it. So nodes that suffer alike change nothing. Time in which the process did not run does not
- * count. <em>Confined to:</em> one thread at a time.
+ * <p><em>Invariants:</em> a node gives up work only for a problem that is confirmed and still present, and only to
+ * nodes without a sign of that problem. So nodes that have the same problem change nothing. Time in which the process
+ * did not run does not count. <em>Confined to:</em> one thread at a time.
  */
 public final class HealthRule {
-    /** How often {@link #judge} should be called. Vitals should go over each port at least once a second. */
+    /** How often {@link #judge} should be called. Vitals should be sent over each port at least once a second. */
     public static final long EVERY_MS = 250;
 
     private static final long LONGEST_STEP_MS = 2 * EVERY_MS;
     private static final long HAND_OVER_PAUSE_MS = 3_000;
-    /** Nodes notice a fault that they share within this time of each other. */
+    /** Nodes detect a shared fault within this time of each other. */
     private static final long SKEW_MS = 2_000;
 
     private final String self;
@@ -40,7 +41,7 @@ public final class HealthRule {
 
     private record Attempt(int count, long atMs) {}
 
-    /** How badly a node would lead. */
+    /** Ranks how unfit a node is to lead: by its slowness, then by a full disk, then by its number of cut links. */
     private record Handicap(int slowness, boolean full, int cutCount) {
         static final Comparator<Handicap> ORDER = Comparator.comparingInt(Handicap::slowness)
                 .thenComparing(Handicap::full)
@@ -48,8 +49,8 @@ public final class HealthRule {
     }
 
     /**
-     * @param maxStallMs after which a stall is overdue; 0 for never
-     * @param nowMs of a clock that never jumps
+     * @param maxStallMs the time after which a stall is overdue; 0 for never
+     * @param nowMs the time of a monotonic clock
      */
     public HealthRule(String self, long maxStallMs, long nowMs) {
         this.self = self;
@@ -94,7 +95,10 @@ public final class HealthRule {
         return new Vitals(self, own.confirmed(), own.signs(), links.heard(), links.heardFully(), cut, leaders);
     }
 
-    /** A measure begins for an acute problem, and lasts until that has healed. */
+    /**
+     * Returns the problems that justify an action. An action starts only for a problem that is confirmed and present,
+     * and continues as long as the problem is confirmed.
+     */
     private Stream<HealthProblem> grounds(boolean hasBegun) {
         return (hasBegun ? own.confirmed() : own.acute()).stream();
     }
@@ -117,7 +121,10 @@ public final class HealthRule {
         return !peer.signs().contains(problem) && peer.problems().stream().noneMatch(HealthProblem::isStall);
     }
 
-    /** If all nodes were unready, a load balancer would turn a slow cluster into none. */
+    /**
+     * Returns whether every reachable peer has the stall too. The node then stays ready, because a load balancer would
+     * send no traffic at all to a slow cluster whose nodes are all unready.
+     */
     private boolean isSharedStall(HealthProblem problem) {
         return problem.isStall()
                 && !links.heard().isEmpty()
@@ -133,7 +140,7 @@ public final class HealthRule {
         if (worseThanOthers.update(worst.isPresent(), stepMs)) {
             return worst.orElseThrow();
         }
-        // A node that is cut off from all cannot know whether another one serves.
+        // A node that is cut off from all others cannot determine whether one of them can serve its clients.
         return own.confirmed().contains(HealthProblem.NO_LEADER) ? HealthProblem.NO_LEADER : null;
     }
 
@@ -144,7 +151,7 @@ public final class HealthRule {
             boolean due = log.leader().equals(self) && lastMs - last.atMs() >= HAND_OVER_PAUSE_MS;
             List<String> better = due ? betterLeaders(log) : List.of();
             if (!better.isEmpty()) {
-                // In turns, since a transfer to a replica that lags fails.
+                // Rotate through the candidates, because a transfer to a lagging replica fails.
                 moves.put(log.name(), better.get(last.count() % better.size()));
                 attempts.put(log.name(), new Attempt(last.count() + 1, lastMs));
             }
@@ -162,7 +169,7 @@ public final class HealthRule {
         long roomCount = links.voters(log)
                 .filter(peer -> !peer.signs().contains(HealthProblem.DISK_SHORT))
                 .count();
-        // Without a majority that has room, every leader refuses publishes.
+        // Unless a majority has free disk space, every leader refuses publishes.
         boolean roomHelps = log.isMajority(roomCount + (isShort ? 0 : 1));
 
         Handicap mine = new Handicap(

@@ -7,13 +7,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives this node's health problems from its observations. It also tracks <em>signs</em>: problems whose threshold
- * the node has recently come close to. Confined to one thread.
+ * Derives a node's health problems from its observations. It also tracks <em>signs</em>: problems to whose thresholds
+ * the node has recently come close. Confined to one thread.
  */
 final class OwnHealthProblems {
     private static final long SLOW_MS = 1_000;
     private static final long STALLED_MS = 5_000;
-    /** Longer than a problem takes to heal, so that nodes which recover together never look unequal. */
+    /**
+     * How long a sign lasts. This is longer than a problem takes to heal, so that nodes which recover together never
+     * appear to differ.
+     */
     private static final long SIGN_MS = 8_000;
 
     private static final long TIGHT_HEAP_PERCENT = 70;
@@ -23,7 +26,7 @@ final class OwnHealthProblems {
     private final PeerLinks links;
     private final Map<HealthProblem, Symptom> symptoms = new EnumMap<>(HealthProblem.class);
     private final Map<HealthProblem, Symptom> signs = new EnumMap<>(HealthProblem.class);
-    /** Bridges the time until the next operation has become slow too. */
+    /** Keeps the disk marked as slow between two slow operations. */
     private final Symptom slowDisk = new Symptom(0, 2 * SLOW_MS);
 
     private long diskWaitMs;
@@ -39,7 +42,7 @@ final class OwnHealthProblems {
         applyWaitMs = Math.min(seen.applyWaitMs(), applyWaitMs + stepMs);
         slowDisk.update(diskWaitMs >= SLOW_MS, stepMs);
         for (HealthProblem problem : HealthProblem.values()) {
-            // Each link is confirmed by itself.
+            // PeerLinks has already confirmed each cut link separately.
             symptoms.computeIfAbsent(problem, of -> of == HealthProblem.LINK_CUT ? new Symptom(0, 0) : new Symptom(of))
                     .update(isPresent(problem, self, seen), stepMs);
             signs.computeIfAbsent(problem, of -> new Symptom(0, SIGN_MS)).update(isNear(problem, seen), stepMs);

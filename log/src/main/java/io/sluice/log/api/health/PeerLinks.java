@@ -9,10 +9,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The vitals of the other nodes, and the state of the links to them.
+ * Stores the latest vitals of the other nodes, and derives from them the state of the links to those nodes.
  *
  * <p>A link is <em>whole</em> if vitals pass in both directions over both ports. It is <em>cut</em> if it is not whole
- * although some node hears the peer. So a dead or starting peer cuts no link. Confined to one thread.
+ * although some node receives the peer's vitals. So the link to a dead or starting peer is not cut. Confined to one
+ * thread.
  */
 final class PeerLinks {
     private static final long SILENT_MS = 3_000;
@@ -39,7 +40,7 @@ final class PeerLinks {
     void update(long stepMs) {
         nowMs += stepMs;
         peers.clear();
-        // Raft's copy wins: on the bus, vitals wait behind messages.
+        // The vitals from the Raft port take precedence, because those on the bus queue behind messages.
         for (Map<String, Received> port : List.of(overBus, overRaft)) {
             port.values().removeIf(last -> nowMs - last.atMs() > SILENT_MS);
             port.forEach((node, last) -> peers.put(node, last.vitals()));

@@ -1,6 +1,9 @@
 package io.sluice.log.api.health;
 
-/** A condition that counts once it has lasted, and until it has been absent for a while. Confined to one thread. */
+/**
+ * A condition that is confirmed once it has been present for {@code confirmMs}, and stays confirmed until it has been
+ * absent for {@code healMs}. Confined to one thread.
+ */
 final class Symptom {
     private final long confirmMs;
     private final long healMs;
@@ -17,7 +20,7 @@ final class Symptom {
         this(of.confirmMs, of.healMs);
     }
 
-    /** Returns {@link #isConfirmed}. */
+    /** Advances the time by one step, and returns {@link #isConfirmed}. */
     boolean update(boolean isPresent, long stepMs) {
         sameForMs = (isPresent == present ? sameForMs : 0) + stepMs;
         present = isPresent;
@@ -35,7 +38,7 @@ final class Symptom {
         return confirmed;
     }
 
-    /** Confirmed and not healing. */
+    /** Returns whether the condition is confirmed and still present. */
     boolean isAcute() {
         return confirmed && present;
     }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a node tells the others of its health, over both the Raft port and the bus.
+ * The health report that a node sends to the other nodes, over both the Raft port and the event bus.
  *
- * @param problems that are confirmed
- * @param signs problems of its disk, machines or heap that it was near to lately
- * @param heard nodes whose vitals arrive over at least one port
- * @param heardFully nodes whose vitals arrive over both
- * @param cut running nodes to which its link is, or lately was, incomplete
- * @param leaders by log, where it knows one
+ * @param problems the node's confirmed problems
+ * @param signs the problems of its disk, state machines or heap to whose thresholds it has recently come close
+ * @param heard the nodes whose vitals it receives over at least one port
+ * @param heardFully the nodes whose vitals it receives over both ports
+ * @param cut the running nodes to which its link is, or recently was, incomplete
+ * @param leaders the leader of each log for which the node has one
  */
 public record Vitals(
         String node,
@@ -26,7 +26,7 @@ public record Vitals(
         List<String> cut,
         Map<String, String> leaders) {
 
-    /** How vitals arrive. */
+    /** The port over which vitals arrive. */
     public enum Port {
         RAFT,
         BUS
@@ -36,7 +36,9 @@ public record Vitals(
         return problems.stream().noneMatch(HealthProblem::isGrave);
     }
 
-    /** The problems in words, the worst first. A stall stands alone, since it causes most of the others. */
+    /**
+     * Returns the problems as text, the worst first. A stall is listed alone, because it causes most other problems.
+     */
     public List<String> reasons() {
         return problems.stream()
                 .limit(problems.stream().anyMatch(HealthProblem::isStall) ? 1 : problems.size())
@@ -55,7 +57,7 @@ public record Vitals(
                 .put("leaders", new JsonObject(new TreeMap<String, Object>(leaders)));
     }
 
-    /** Skips the fields and problems of later releases. */
+    /** Parses vitals, and ignores the fields and problems that later releases have added. */
     public static Vitals of(JsonObject json) {
         Map<String, String> leaders = new TreeMap<>();
         json.getJsonObject("leaders", new JsonObject())

@@ -1,4 +1,4 @@
-/** The verdict of a node's health. It has no clock, thread or IO of its own. */
+/** The rules that evaluate a node's health. They have no clock, thread or I/O of their own. */
 @NullMarked
 package io.sluice.log.api.health;
 
