@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes what arrives at an address of the event bus, and replies with the outcome.
+ * Publishes the messages that arrive at an event bus address to a queue, and replies with each outcome.
  *
  * <p><em>Confined to:</em> the client's event loop. On the verticle's own context, Vert.x would unregister the address
  * when undeploying begins, and discard the messages that were sent just before.
@@ -34,7 +34,7 @@ final class AddressToQueue {
                 owner, new OpenStreams.Closer(this::close, publisher.closer().ended()));
     }
 
-    /** Any thread. */
+    /** Registers a consumer at the address. Any thread may call it. */
     CompletableFuture<DurableAddress> register(AddressOptions options) {
         return loop.submit(() -> {
                     EventBus bus = loop.context().owner().eventBus();
@@ -52,7 +52,7 @@ final class AddressToQueue {
     }
 
     private void store(io.vertx.core.eventbus.Message<Object> sent) {
-        // Only the way back is kept until the confirm, not a second copy of a body that nobody asks about.
+        // Keep the event bus message only if it needs a reply, so that its body is not stored twice until the confirm.
         io.vertx.core.eventbus.Message<Object> request = sent.replyAddress() == null ? null : sent;
         try {
             publisher
@@ -84,7 +84,7 @@ final class AddressToQueue {
         }
     }
 
-    /** A fast sender can lose thousands of messages in a second, so they are reported together. */
+    /** Reports the lost messages at most once a second, because a fast sender can lose thousands in that time. */
     private void reportAndWait() {
         reportDue = unreportedCount > 0;
         report();
@@ -103,7 +103,10 @@ final class AddressToQueue {
         }
     }
 
-    /** Any thread. Messages that were sent before are ahead of this on the event loop. */
+    /**
+     * Unregisters the address and closes the publisher. Any thread may call it. Messages that were sent earlier are
+     * published first, because they are ahead on the event loop.
+     */
     private CompletableFuture<Void> close() {
         return loop.submit(() -> registration == null ? Future.<Void>succeededFuture() : registration.unregister())
                 .exceptionally(busClosed -> null)

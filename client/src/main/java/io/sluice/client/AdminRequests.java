@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to the admin API with a tenant's key. Safe for any thread. */
+/** Sends blocking requests to the admin API with a tenant's API key. Safe for any thread. */
 final class AdminRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int OK = 200;

@@ -7,13 +7,16 @@ import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
-/** Compresses bodies with LZ4 and gets them back, never more than was announced and allowed. Safe for any thread. */
+/** Compresses and decompresses message bodies with LZ4. Safe for any thread. */
 final class BodyCodec {
     private static final LZ4Factory LZ4 = LZ4Factory.fastestJavaInstance();
 
     private BodyCodec() {}
 
-    /** The message with its body compressed where it is large enough and at least an eighth is saved, else as it is. */
+    /**
+     * Returns the message with a compressed body, if the body has at least {@code aboveBytes} and shrinks by at least
+     * an eighth. Otherwise returns the message unchanged.
+     */
     static Message compress(Message message, int aboveBytes) {
         byte[] body = message.body();
         if (aboveBytes <= 0 || body.length < aboveBytes || message.uncompressedBytes() >= 0) {
@@ -28,9 +31,10 @@ final class BodyCodec {
     }
 
     /**
-     * The body before compression.
+     * Decompresses a body.
      *
-     * @throws DamagedBodyException where it is not what was announced, or more than allowed
+     * @throws DamagedBodyException if the body is not valid LZ4, does not have the declared size, or exceeds
+     *     {@code maxBytes}
      */
     static byte[] decompress(byte[] compressed, int uncompressedBytes, int maxBytes) {
         if (uncompressedBytes < 0 || uncompressedBytes > maxBytes) {

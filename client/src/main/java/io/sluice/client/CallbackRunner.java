@@ -5,8 +5,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Runs a publisher's callbacks in order and counts those that have returned. Its counters belong to the publisher's
- * lock.
+ * Runs a publisher's callbacks in order, and counts those that have returned. The publisher's lock guards the counters.
  */
 final class CallbackRunner {
     private final Callbacks threads;
@@ -24,30 +23,30 @@ final class CallbackRunner {
         this.progress = progress;
     }
 
-    /** Under the lock: so many more messages will have an outcome. */
+    /** Counts newly accepted messages, whose callbacks will run later. Needs the lock. */
     void took(int count) {
         taken += count;
     }
 
     /**
-     * Under the lock: whether every callback has returned; inside a callback, which cannot wait for its own return,
-     * whether none is due.
+     * Returns whether every callback has returned. A callback cannot wait for its own return, so inside one this
+     * returns whether no message is pending. Needs the lock.
      */
     boolean isDone(int pending) {
         return callbacks.isCurrent() ? pending == 0 : told == taken;
     }
 
-    /** Under the lock: whether so many callbacks have returned. A callback cannot wait for that. */
+    /** Returns whether {@code count} callbacks have returned. Inside a callback it is always true. Needs the lock. */
     boolean hasTold(long count) {
         return callbacks.isCurrent() || told >= count;
     }
 
-    /** Under the lock. */
+    /** Returns the number of messages that were accepted so far. Needs the lock. */
     long takenCount() {
         return taken;
     }
 
-    /** Outside the lock. */
+    /** Schedules the callbacks of these outcomes. Must be called without the lock. */
     void tell(DueCallbacks outcomes) {
         if (outcomes.count() > 0) {
             standstill.ended();
@@ -55,7 +54,7 @@ final class CallbackRunner {
         }
     }
 
-    /** Tells the client's listener if the server has stored nothing for a while. */
+    /** Reports the rejection to the client's listener, if the server has stored no message for a while. */
     void tellOfStandstill(Reject last) {
         if (standstill.goesOn(System.nanoTime())) {
             threads.error(new SluiceException(last.code(), last.message()));

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads on which the application's code runs: as many as there are publishers and consumers with something to
- * tell, none when idle.
+ * The thread pool on which the application's handlers, callbacks and listener run. It has one thread for each publisher
+ * or consumer with pending calls, and none while the client is idle.
  */
 final class Callbacks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SluiceClient.class);
@@ -23,7 +23,8 @@ final class Callbacks implements AutoCloseable {
 
     Callbacks(String clientName, ClientListener listener) {
         AtomicInteger number = new AtomicInteger();
-        // Without a bound: handlers may wait for each other, and each publisher and consumer takes one thread at most.
+        // The pool is unbounded, because handlers may wait for each other. Each publisher and consumer uses at most one
+        // thread.
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
@@ -35,14 +36,14 @@ final class Callbacks implements AutoCloseable {
                     thread.setDaemon(true);
                     return thread;
                 },
-                // Drops callbacks after the client was closed: every listener was told of the end before.
+                // Drops the callbacks that come after the close. Every listener has been notified of the end by then.
                 new ThreadPoolExecutor.DiscardPolicy());
         this.threads = pool;
         this.listener = listener;
         this.listenerCalls = new SerialExecutor(pool, failure -> LOG.warn("The client's listener failed", failure));
     }
 
-    /** An executor for one publisher or consumer: its tasks run one after the other. */
+    /** Returns an executor for one publisher or consumer, which runs its tasks one after the other. */
     SerialExecutor serial(boolean onEventLoop) {
         Executor executor = onEventLoop ? Runnable::run : threads;
         return new SerialExecutor(executor, this::error);
@@ -62,18 +63,18 @@ final class Callbacks implements AutoCloseable {
     }
 
     private void tell(Runnable call) {
-        // A call starts a thread, and a restart of a node makes all clients of a process call at once.
+        // Avoid starting a thread for nothing: after a node's restart, all clients of a process get here at once.
         if (listener != ClientListener.NONE) {
             listenerCalls.execute(call);
         }
     }
 
-    /** Whether nothing that is handed in will run any more. */
+    /** Returns whether new tasks are dropped. */
     boolean isClosed() {
         return threads.isShutdown();
     }
 
-    /** What was handed in still runs. */
+    /** Drops further tasks. The tasks that were submitted before still run. */
     @Override
     public void close() {
         threads.shutdown();

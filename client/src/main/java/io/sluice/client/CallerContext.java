@@ -13,7 +13,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The Vert.x context of a caller: where its futures complete and its handlers run. Safe for any thread. */
+/**
+ * Wraps the Vert.x context of a caller, on which the caller's futures complete and its handlers run. Safe for any
+ * thread.
+ */
 record CallerContext(Context context) {
     static CallerContext of(Vertx vertx) {
         return new CallerContext(vertx.getOrCreateContext());
@@ -23,12 +26,12 @@ record CallerContext(Context context) {
         return new SluiceException(ErrorCode.UNAVAILABLE, "the verticle was undeployed, or Vert.x was closed");
     }
 
-    /** For handlers, which outlive the request in which they were set. */
+    /** Returns the root context. Handlers run there, because they outlive the request in which they were set. */
     CallerContext root() {
         return new CallerContext(VertxRuntime.rootOf(context));
     }
 
-    /** For one message, which has context locals of its own, as on the event bus. */
+    /** Returns a context for one message, which has its own context locals, as on the event bus. */
     CallerContext duplicate() {
         return new CallerContext(VertxRuntime.duplicate(context));
     }
@@ -48,7 +51,7 @@ record CallerContext(Context context) {
         return outcome;
     }
 
-    /** Runs the task later, behind earlier ones. Returns false if the context has ended and runs nothing more. */
+    /** Runs the task later, after earlier tasks. Returns false if the context has ended and runs no more tasks. */
     boolean run(Runnable task) {
         try {
             context.runOnContext(nothing -> task.run());
@@ -58,7 +61,7 @@ record CallerContext(Context context) {
         }
     }
 
-    /** Done when the tasks that the context has now have run. */
+    /** Returns a future that completes when the context has run the tasks that are queued now. */
     CompletableFuture<Void> passed() {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         if (!run(() -> passed.complete(null))) {
@@ -67,7 +70,7 @@ record CallerContext(Context context) {
         return passed;
     }
 
-    /** Starts an operation, and returns its outcome on this context. An operation that throws has failed. */
+    /** Starts an operation, and delivers its outcome on this context. If the operation throws, the future fails. */
     <T> Future<T> call(Supplier<CompletableFuture<T>> operation) {
         Promise<T> promise = VertxRuntime.promise(context);
         CompletableFuture<T> outcome;
@@ -77,7 +80,8 @@ record CallerContext(Context context) {
             outcome = CompletableFuture.failedFuture(e);
         }
         var unused = outcome.whenComplete((value, failure) -> {
-            // Always as a task: listeners must not run inside the client's code, nor overtake earlier ones.
+            // Always complete in a new task, so that listeners neither run inside the client's code nor overtake
+            // earlier ones.
             Runnable complete = () -> promise.complete(value, failure == null ? null : cause(failure));
             if (!run(complete)) {
                 complete.run();
@@ -99,7 +103,7 @@ record CallerContext(Context context) {
         return VertxLifetime.of(context);
     }
 
-    /** As {@link VertxLifetime#atEnd}. The context ends only after it has run what the hook gave it to run. */
+    /** As {@link VertxLifetime#atEnd}. The context ends only after it has run the tasks that the hook has queued. */
     @Nullable
     Runnable atEnd(Supplier<CompletableFuture<Void>> beforeVerticlesStop, Supplier<CompletableFuture<Void>> hook) {
         return lifetime().atEnd(() -> afterTasks(beforeVerticlesStop.get()), () -> afterTasks(hook.get()));
@@ -109,7 +113,7 @@ record CallerContext(Context context) {
         return Future.fromCompletionStage(closed.thenCompose(done -> passed()));
     }
 
-    /** Passes the listener's calls to this context. */
+    /** Returns a listener that passes each call to the given listener on this context. */
     ClientListener bind(ClientListener listener) {
         return new ClientListener() {
             @Override

@@ -2,18 +2,21 @@ package io.sluice.client;
 
 import io.sluice.protocol.frame.GroupPartitions;
 
-/** A publisher or consumer as its session sees it. <em>Confined to:</em> the client's event loop. */
+/**
+ * A part of the client that uses the connection, such as a producer or a consumer. The {@link ClientSession} notifies
+ * it when the connection changes. <em>Confined to:</em> the client's event loop.
+ */
 interface Channel {
-    /** A connection is there: open, or open again. */
+    /** Called when a connection is available, for the first time or after a reconnect. */
     void connected(Link link);
 
-    /** The connection is gone; handles mean nothing any more. */
+    /** Called when the connection is lost. All handles are then invalid. */
     void disconnected();
 
-    /** There will be no other connection. */
+    /** Called when the session has ended, so that no further connection will follow. */
     void ended(SluiceException reason);
 
-    /** Whether the application would not notice a change to another connection now. */
+    /** Returns whether the client could switch to another connection now without a visible effect on this channel. */
     default boolean mayMove() {
         return true;
     }

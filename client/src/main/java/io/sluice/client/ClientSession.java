@@ -35,15 +35,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's life over its connections: connects, watches, reconnects, and tells its publishers and consumers.
+ * Manages a client's connection. It connects, sends heartbeats, reconnects or moves to another node, matches responses
+ * to requests, and notifies the {@link Channel}s of each change.
  *
  * <p><em>Confined to:</em> the client's event loop, except where a method says otherwise.
  */
 final class ClientSession {
-    /** Half heartbeat intervals of silence after which the server is given up. */
+    /** The number of half heartbeat intervals without input after which the connection is closed. */
     private static final int MAX_SILENT_TICKS = 5;
 
-    /** How often a server that does not answer is asked for a sign of life, at the most. */
+    /** The longest interval between two probes of a server that does not respond. */
     private static final int MAX_PROBE_MS = 500;
 
     private static final long CLOSE_WAIT_MS = 2_000;
@@ -70,7 +71,7 @@ final class ClientSession {
     private byte[] resumeToken = new byte[0];
     private @Nullable Link link;
     private @Nullable NodeAddress endpoint;
-    /** The connection that another one is sought for. */
+    /** The connection for which the client is looking for a replacement. */
     private @Nullable Link leaving;
 
     private @Nullable SluiceException ended;
@@ -94,16 +95,19 @@ final class ClientSession {
                 () -> ThreadLocalRandom.current().nextDouble());
     }
 
-    // What publishers and consumers use
+    // Methods for the channels
 
-    /** Any thread. Does nothing once the client is closed, since its event loop may be gone. */
+    /**
+     * Runs a task on the event loop. Does nothing once the client is closed, because its event loop may be gone. Any
+     * thread may call it.
+     */
     void onLoop(Runnable task) {
         if (!callbacks.isClosed()) {
             loop.runOnContext(nothing -> task.run());
         }
     }
 
-    /** Any thread: whether the caller is the event loop's thread, which other contexts may share. */
+    /** Returns whether the caller runs on the event loop's thread, which other contexts may share. Any thread. */
     boolean isLoop() {
         return VertxRuntime.isOnEventLoop(loop);
     }
@@ -118,7 +122,7 @@ final class ClientSession {
         return callbacks;
     }
 
-    /** Any thread: largest message the server takes. */
+    /** Returns the size of the largest message that the server accepts. Any thread. */
     int maxMessageBytes() {
         return maxMessageBytes;
     }
@@ -128,12 +132,12 @@ final class ClientSession {
         return options;
     }
 
-    /** Any thread: whether the server confirmed all these {@link io.sluice.protocol.frame.Features}. */
+    /** Returns whether the server has confirmed all these {@link io.sluice.protocol.frame.Features}. Any thread. */
     boolean has(long wanted) {
         return (wanted & ~features) == 0;
     }
 
-    /** Why the client does not send something that the server would not understand. */
+    /** Returns the error message for a feature that the server does not support. */
     static String unsupported(String what) {
         return "the server does not know " + what
                 + ": upgrade all its nodes and raise a held format version, then connect again";
@@ -152,7 +156,7 @@ final class ClientSession {
         vertx.setTimer(Math.max(1, delayMs), id -> task.run());
     }
 
-    /** As {@link #later}; returns a way to cancel it. */
+    /** As {@link #later}, and returns a task that cancels the timer. */
     Runnable timer(long delayMs, Runnable task) {
         long id = vertx.setTimer(delayMs, fired -> task.run());
         return () -> vertx.cancelTimer(id);
@@ -168,7 +172,7 @@ final class ClientSession {
         return receipts;
     }
 
-    /** Any thread: what the server last said of the group. */
+    /** Returns the durability that the server last reported for the group. Any thread. */
     Durability durability(String group) {
         return durabilities.getOrDefault(Partitions.stored(group), Durability.UNKNOWN);
     }
@@ -188,7 +192,10 @@ final class ClientSession {
         channels.remove(channel);
     }
 
-    /** Sends a request that its number is put into; the answer is dropped if the connection ends first. */
+    /**
+     * Sends a request under a new request id, unless {@code on} is no longer the current connection. If the connection
+     * ends before the response arrives, the request is dropped without a callback.
+     */
     void request(Link on, PendingRequest request, Function<Integer, Frame> frame) {
         if (on == link) {
             int id = ++lastRequestId;
@@ -204,7 +211,10 @@ final class ClientSession {
 
     // Connecting
 
-    /** Completes with the first connection; fails when every seed failed once, or one refused the credentials. */
+    /**
+     * Starts to connect. The promise completes with the first connection. It fails when every seed has failed once, or
+     * one has refused the credentials.
+     */
     Promise<Void> start() {
         onLoop(() -> dial(endpoints.count()));
         return firstConnection;
@@ -234,7 +244,9 @@ final class ClientSession {
         }
     }
 
-    /** Whether another attempt with the same credentials (and, at first, version) can't succeed. */
+    /**
+     * Returns whether a retry is pointless: the credentials were refused, or the first attempt's protocol version was.
+     */
     private static boolean isFinal(ErrorCode code, boolean first) {
         return code == ErrorCode.UNAUTHENTICATED
                 || code == ErrorCode.FORBIDDEN
@@ -269,8 +281,8 @@ final class ClientSession {
     }
 
     /**
-     * One timer after the other, not a periodic one: after a pause of this process its ticks would come all at once and
-     * look like silence.
+     * Schedules the next heartbeat check. A periodic timer would fire several times at once after a pause of this
+     * process, which would look like a silent server.
      */
     private void armHeartbeat(Link watched, int tickMs) {
         heartbeatTimer = vertx.setTimer(tickMs, id -> {
@@ -302,8 +314,8 @@ final class ClientSession {
     }
 
     /**
-     * Any thread. Goes on over a new connection that shows another key. Until the server has taken that, all others
-     * show the one before.
+     * Switches to a new connection that logs in with another API key. Until the server has accepted that key, all other
+     * connection attempts use the previous key. Any thread may call it.
      */
     Promise<Void> useKey(String newKey) {
         Promise<Void> used = Promise.promise();
@@ -394,8 +406,8 @@ final class ClientSession {
     }
 
     /**
-     * Leaves a connection for another one, not before that is there: where no node takes clients, this one may be the
-     * first that serves again.
+     * Connects to another node, and leaves the current connection only once that has succeeded. If no node accepts
+     * clients, the current node may be the first to serve again.
      */
     private void move(Link from) {
         if (link != from || ended != null || closing != null) {
@@ -420,8 +432,8 @@ final class ClientSession {
     }
 
     /**
-     * Only to a seed: the application may have reasons to avoid other addresses. If the move is not possible now, the
-     * client stays, and the server repeats its hint.
+     * Moves to the leader that the server suggests, but only if it is a seed, because the application may have reasons
+     * to avoid other addresses. If the move is not possible now, the client stays, and the server repeats its hint.
      */
     private void follow(LeaderHint hint) {
         Link from = link;
@@ -456,7 +468,9 @@ final class ClientSession {
         }
     }
 
-    /** Without CLOSE, so that the next connection can resume what this one had. */
+    /**
+     * Closes a connection without sending CLOSE, so that the next connection can resume its producers and consumers.
+     */
     private void detach(Link old) {
         link = null;
         old.close();
@@ -481,15 +495,16 @@ final class ClientSession {
         later(backoff.nextMs(), () -> dial(1));
     }
 
-    // The end
+    // Closing
 
-    /** Any thread: why nothing is done any more. */
+    /** Returns the exception for an operation on a closed client. Any thread. */
     static SluiceException closed() {
         return new SluiceException(ErrorCode.UNAVAILABLE, "the client was closed");
     }
 
     /**
-     * Any thread. Says CLOSE and waits for the answer for a moment; publishers and consumers should be closed before.
+     * Sends CLOSE, and waits briefly for the response. Publishers and consumers should be closed first. Any thread may
+     * call it.
      */
     Promise<Void> close() {
         Promise<Void> closed = Promise.promise();

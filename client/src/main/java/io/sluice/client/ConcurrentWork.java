@@ -12,16 +12,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handler behind {@link VertxConsumer#process}: begins the work on each message, and settles it by the outcome.
+ * The handler behind {@link VertxConsumer#process}. It starts the work on each message, and settles the message by the
+ * outcome.
  *
- * <p>In a queue with order by key, a message waits here until the work on the earlier ones of its key has ended. It then
- * takes their place in the concurrency. Safe for any thread.
+ * <p>In a queue with order by key, a message waits here until the work on the earlier messages of its message key has
+ * ended. It then takes over their slot of the concurrency limit. Safe for any thread.
  */
 final class ConcurrentWork implements Handler<VertxDelivery> {
     private final CallerContext owner;
     private final DeliveryFlow flow;
     private final Function<VertxDelivery, Future<?>> work;
-    /** The keys that are being worked on, with the messages that wait for each. */
+    /** The message keys with running work, and the messages that wait for each. */
     private final Map<String, Line> lines = new HashMap<>();
 
     ConcurrentWork(CallerContext owner, DeliveryFlow flow, Function<VertxDelivery, Future<?>> work) {
@@ -39,14 +40,14 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         }
         flow.busy(1);
         if (owner.context().threadingModel() == ThreadingModel.VIRTUAL_THREAD) {
-            // Work that awaits must not suspend the task that hands out the other messages.
+            // Work that awaits must not suspend the task that dispatches the other messages.
             message.context().run(() -> begin(key, message));
         } else {
             begin(key, message);
         }
     }
 
-    /** Returns whether it is the message's turn. */
+    /** Returns whether the work on the message may start now. Otherwise the message is queued or released. */
     private synchronized boolean enter(String key, VertxDelivery message) {
         if (message.wentBack()) {
             message.letGo();
@@ -59,8 +60,9 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         line.dropStale();
         message.delivery().waitForKey();
         line.add(message);
-        // The server cannot hold so many for this consumer, so it has taken the oldest back without notice.
-        // Dropping only those would leave a gap: the key's messages all return, and come again from the first.
+        // The server cannot have so many messages checked out to this consumer, so it has requeued the oldest without
+        // notice. Dropping only those would leave a gap. So all waiting messages of the key are released, and
+        // redelivered from the first.
         if (flow.consumer().channel().exceedsPrefetchTwice(line.messages.size() - 1, line.bytesBetweenEnds())) {
             flow.releaseTogether(line.takeAll());
         }
@@ -107,8 +109,9 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     }
 
     /**
-     * A message that returns takes the later ones of its key with it, but not those of a newer subscription. The lock
-     * keeps further deliveries out until these are known.
+     * Runs the task that requeues a message, and drops the later messages of its key, which the server requeues with
+     * it. Messages of a newer subscription stay. The lock blocks further deliveries until the stale messages are
+     * marked.
      */
     private synchronized void giveBack(String key, Runnable returning) {
         returning.run();
@@ -118,7 +121,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
         }
     }
 
-    /** The messages that wait for one key. */
+    /** The messages that wait for the work on one message key. */
     private static final class Line {
         final ArrayDeque<VertxDelivery> messages = new ArrayDeque<>(0);
         private long bytes;
@@ -140,7 +143,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
             return all;
         }
 
-        /** Without the first and the last, since one message may be larger than the prefetch. */
+        /** Returns the size without the first and the last message, because one message may exceed the prefetch. */
         long bytesBetweenEnds() {
             return bytes - messages.getFirst().sizeBytes() - messages.getLast().sizeBytes();
         }

@@ -25,12 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer's connection to the server: subscribes, resumes after a reconnect, receives deliveries and sends acks.
+ * The protocol side of a consumer. It subscribes, resumes after a reconnect, receives deliveries and sends settlements.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class ConsumerChannel implements Channel {
-    /** Less than {@link Consumer#close} waits. */
+    /** How long a close waits for the server. This is shorter than the wait of {@link Consumer#close}. */
     private static final long CLOSE_WAIT_MS = 8_000;
 
     private final ClientSession session;
@@ -48,18 +48,18 @@ final class ConsumerChannel implements Channel {
     private boolean resumable;
     private long consumerId;
     private long lastTag;
-    /** The last deliveries under the current handle; null until one comes from several partitions. */
+    /** The tags of the latest deliveries under the current handle. Null unless the queue has several partitions. */
     private @Nullable ArrayDeque<PartitionTags> received;
 
     private long generation;
     private boolean stopped;
-    /** Holds the prefetch down for a while; -1: it never was. */
+    /** A temporary limit below the prefetch, or -1 if none has ever been set. */
     private int limit = -1;
-    /** Whether the messages wait when this consumer is not subscribed. */
+    /** Whether the subscription retains its messages while this consumer is not subscribed. */
     private boolean lasting;
-    /** Between {@link #stepAside} and the next subscription. */
+    /** True from {@link #stepAside} until the consumer has subscribed again. */
     private boolean aside;
-    /** Null once it was told. */
+    /** The callback of {@link #stepAside}, or null once it has been called. */
     private java.util.function.@Nullable Consumer<SluiceException> placeTaken;
 
     private volatile boolean attached;
@@ -68,21 +68,21 @@ final class ConsumerChannel implements Channel {
     private volatile boolean ordersByKey;
     private volatile QueueBounds bounds = QueueBounds.NONE;
     private boolean closing;
-    /** Null unless the server has told whether this consumer is active. */
+    /** Whether this consumer is the active one, or null if the server has not reported that. */
     private @Nullable Boolean active;
 
     private java.util.function.Consumer<Boolean> activeListener = value -> {};
     private volatile boolean deleting;
     private volatile @Nullable ConsumerClosed lastAnswer;
 
-    /** Hears of the subscription, on the event loop. */
+    /** Receives the subscription's events, on the event loop. */
     interface Listener {
         void delivered(DeliveredRun run);
 
-        /** The consumer has subscribed or resumed. */
+        /** Called when the consumer has subscribed or resumed. */
         void attached();
 
-        /** The queue's {@code ackTimeoutMs} has passed for that message. */
+        /** Called when the queue's {@code ackTimeoutMs} has passed for a message. */
         void overdue(long generation, long tag);
     }
 
@@ -97,7 +97,7 @@ final class ConsumerChannel implements Channel {
         this.prefetchBytes = options.prefetchBytes();
     }
 
-    /** Any thread: done when it was subscribed for the first time. */
+    /** Returns a future that completes when the consumer has subscribed for the first time. Any thread. */
     CompletableFuture<Void> subscribed() {
         return subscribed;
     }
@@ -107,27 +107,30 @@ final class ConsumerChannel implements Channel {
         return ended;
     }
 
-    /** Any thread: most messages that the server lets this consumer have unacked. */
+    /** Returns the maximum number of unacked messages that the server has granted. Any thread. */
     int grantedCount() {
         return grantedCount;
     }
 
-    /** Any thread: the same in bytes. */
+    /** Returns the maximum size of the unacked messages that the server has granted. Any thread. */
     int grantedBytes() {
         return grantedBytes;
     }
 
-    /** Any thread: what the queue keeps at most. */
+    /** Returns the limits on what the queue retains. Any thread. */
     QueueBounds bounds() {
         return bounds;
     }
 
-    /** Any thread: whether messages of one key must be done in order. */
+    /** Returns whether the messages of one message key must be processed in order. Any thread. */
     boolean ordersByKey() {
         return ordersByKey;
     }
 
-    /** Any thread: whether it has a connection. Without one, other consumers may get its messages unnoticed. */
+    /**
+     * Returns whether the consumer is subscribed on a live connection. If not, its messages may go to other consumers
+     * without notice. Any thread.
+     */
     boolean isAttached() {
         return attached;
     }
@@ -168,8 +171,9 @@ final class ConsumerChannel implements Channel {
     }
 
     /**
-     * A refusal that may pass, such as a shard without a leader, is retried. After any other one the server delivers
-     * the messages again, so what the application still decides about the old deliveries has no effect.
+     * Handles a refused resume. A temporary refusal, such as for a shard without a leader, is retried. After any other
+     * refusal the consumer subscribes again. The server then redelivers its messages, and settling the old deliveries
+     * has no effect.
      */
     private void notResumed(Link on, Failure refusal) {
         if (link != on) {
@@ -185,7 +189,10 @@ final class ConsumerChannel implements Channel {
         }
     }
 
-    /** For a while the quota also counts what the node had that this consumer comes from. */
+    /**
+     * Returns whether a refusal is temporary. An exceeded quota is, because for a while the quota still counts this
+     * consumer on its previous node.
+     */
     private boolean mayPass(Failure refusal) {
         if (refusal.code() == ErrorCode.QUOTA_EXCEEDED) {
             session.callbacks().error(new SluiceException(refusal.code(), refusal.message()));
@@ -256,7 +263,7 @@ final class ConsumerChannel implements Channel {
 
     private void notSubscribed(Link on, Failure refusal) {
         if (link == on) {
-            // The first time as long as its caller waits.
+            // The first subscription is retried only when it is throttled, and only as long as its caller waits.
             if (awaitsPlace(refusal)
                     || refusal.code() == ErrorCode.THROTTLED
                     || subscribed.isDone() && mayPass(refusal)) {
@@ -267,7 +274,10 @@ final class ConsumerChannel implements Channel {
         }
     }
 
-    /** An exclusive consumer will end some day. A subscription that has other options stays until it is deleted. */
+    /**
+     * Returns whether the refusal means that an exclusive consumer has taken over, which is worth waiting out. A
+     * subscription with other options is not, because it stays until it is deleted.
+     */
     private boolean awaitsPlace(Failure refusal) {
         if (!aside
                 || refusal.code() != ErrorCode.ALREADY_EXISTS
@@ -296,10 +306,10 @@ final class ConsumerChannel implements Channel {
         tellPrefetch();
     }
 
-    /** Has the server send no more than so many, whatever the prefetch is. */
+    /** Limits the prefetch to at most {@code count} messages, without changing the configured prefetch. */
     void limit(int count) {
         if (count > 0) {
-            // What was given back must be in its place before the server sends again.
+            // Requeued messages must be back in their positions before the server delivers again.
             settle();
         }
         boolean returns = aside && limit == 0;
@@ -311,10 +321,10 @@ final class ConsumerChannel implements Channel {
     }
 
     /**
-     * While the limit is 0, leaves the place of a single or exclusive consumer to others. A higher limit subscribes
-     * again. Does nothing if the subscription could lose messages by that.
+     * Unsubscribes while the limit is 0, so that another consumer can become the single or exclusive one. A higher
+     * limit subscribes again. Does nothing if the subscription could lose messages meanwhile.
      *
-     * @param onPlaceTaken told once if it then has to wait for an exclusive consumer to end
+     * @param onPlaceTaken is called once if this consumer then has to wait for an exclusive consumer to end
      */
     void stepAside(java.util.function.Consumer<SluiceException> onPlaceTaken) {
         if (lasting && limit == 0 && link != null && handle >= 0 && !stopped && !closing) {
@@ -328,7 +338,10 @@ final class ConsumerChannel implements Channel {
         }
     }
 
-    /** One message may always be larger than the prefetch. Any thread that the event loop has handed messages to. */
+    /**
+     * Returns whether these messages reach twice the prefetch. A single message never does, because it may be larger
+     * than the prefetch. Any thread that has received messages from the event loop may call it.
+     */
     boolean exceedsPrefetchTwice(int count, long bytes) {
         return count > 1 && (count >= 2L * prefetchCount.value() || (grantedBytes > 0 && bytes >= 2L * grantedBytes));
     }
@@ -343,15 +356,15 @@ final class ConsumerChannel implements Channel {
         return limit < 0 ? prefetchCount.value() : Math.min(limit, prefetchCount.value());
     }
 
-    // Deliveries and decisions
+    // Deliveries and settlements
 
-    /** The handle under which tags of that generation are valid now; 0 if there is none. */
+    /** Returns the handle under which the tags of a generation are valid now, or 0 if there is none. */
     int handleOf(long tagGeneration) {
         return handle >= 0 && settlements.isCurrent(tagGeneration) ? handle : 0;
     }
 
     void delivered(Deliver frame) {
-        // SETTLED may come later, or not at all.
+        // Use the count in this frame, because SETTLED may come later or not at all.
         long settledFrames = settlements.settled(frame.settledFrames());
         long last = frame.firstTag() + frame.count() - 1;
         if (last <= lastTag) {
@@ -391,7 +404,7 @@ final class ConsumerChannel implements Channel {
                 frame.partition()));
     }
 
-    /** The node may end before it has logged which partition these tags are of. */
+    /** Stores the partition of some tags for a resume, because the node may fail before it has logged that mapping. */
     private void note(PartitionTags tags) {
         received = received == null ? new ArrayDeque<>() : received;
         if (received.size() == PartitionTags.MAX_COUNT) {
@@ -400,7 +413,7 @@ final class ConsumerChannel implements Channel {
         received.addLast(tags);
     }
 
-    /** Has the server send nothing more, and gives back what no handler has begun with. */
+    /** Sets the prefetch to 0, and releases the messages that no handler has started. */
     void stop(HandlerRunner.Begun begun) {
         if (!stopped && !ended.isDone()) {
             stopped = true;
@@ -416,7 +429,7 @@ final class ConsumerChannel implements Channel {
         }
     }
 
-    /** Sends what the application decided since the last time. */
+    /** Sends the settlements that the application has made since the last call. */
     void settle() {
         if (link != null && handle >= 0) {
             List<Frame> frames = settlements.drain(handle);
@@ -441,7 +454,7 @@ final class ConsumerChannel implements Channel {
         }
     }
 
-    /** Replaces the listener, and tells it the present value if there is one. */
+    /** Replaces the listener, and passes it the present value if there is one. */
     void whenActiveChanges(java.util.function.Consumer<Boolean> newListener) {
         activeListener = newListener;
         if (active != null) {
@@ -453,9 +466,9 @@ final class ConsumerChannel implements Channel {
         var unused = settlements.settled(frame.frames());
     }
 
-    // The end
+    // Closing
 
-    /** Without a connection it waits for the next one if there is something left to tell. */
+    /** Unsubscribes. If there is no connection and settlements are pending, waits for the next connection first. */
     void close() {
         if (closing) {
             return;
@@ -471,7 +484,7 @@ final class ConsumerChannel implements Channel {
                 .whenComplete((done, late) -> session.onLoop(() -> end(undelivered())));
     }
 
-    /** What the application must know as the consumer ends without the server; null where there is nothing. */
+    /** Returns the error for a close whose settlements may not have reached the server, or null if there are none. */
     private @Nullable SluiceException undelivered() {
         String lost =
                 "the consumer of " + queue + " was closed while no server could be reached: messages that it acked"
@@ -479,12 +492,16 @@ final class ConsumerChannel implements Channel {
         return settlements.isEmpty() ? null : new SluiceException(ErrorCode.UNAVAILABLE, lost);
     }
 
-    /** Any thread, before {@link #close}. */
+    /** Makes {@link #close} delete the subscription. Any thread may call it, before the close. */
     void deleteOnClose() {
         deleting = true;
     }
 
-    /** Any thread, after the end. @throws SluiceException unless the server confirmed the deletion */
+    /**
+     * Checks the result of {@link #deleteOnClose}. Any thread may call it, after the consumer has ended.
+     *
+     * @throws SluiceException unless the server has confirmed the deletion
+     */
     void checkDeleted() {
         ConsumerClosed answer = lastAnswer;
         if (answer == null || answer.code().retryable()) {
@@ -537,7 +554,7 @@ final class ConsumerChannel implements Channel {
         end(reason);
     }
 
-    /** @param reason null: as the application wanted */
+    /** @param reason the failure, or null if the application has closed the consumer */
     private void end(@Nullable SluiceException reason) {
         if (ended.isDone()) {
             return;
@@ -548,7 +565,7 @@ final class ConsumerChannel implements Channel {
         if (reason == null) {
             ended.complete(null);
         } else {
-            // The error goes first: a caller that waits for the end may close the client, which drops later errors.
+            // Report the error first. A caller that waits for the end may close the client, which drops later errors.
             if (subscribed.isDone()) {
                 session.callbacks().error(reason);
             }
@@ -558,7 +575,7 @@ final class ConsumerChannel implements Channel {
                 reason != null ? reason : new SluiceException(ErrorCode.UNAVAILABLE, "the consumer was closed"));
     }
 
-    /** Gives a subscription up that was not answered in time. */
+    /** Ends a consumer whose first subscription has failed or timed out. */
     void abandon() {
         stopped = true;
         closing = true;

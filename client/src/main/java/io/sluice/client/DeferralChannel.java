@@ -31,16 +31,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a client's decisions, lists and checks of scheduled and prepared messages. It repeats each request after a
- * lost connection or a retryable refusal, until the request has a response, its future is cancelled, or the client
- * ends. That is safe, since a repeated decision has the token of the first, and gets its outcome.
+ * Sends a client's requests about scheduled and prepared messages: decisions, lists and checks. It retries each request
+ * after a lost connection or a retryable refusal, until the request has a response, its future is cancelled, or the
+ * client ends. That is safe, because a retried decision has the token of the first attempt, and gets the same outcome.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class DeferralChannel implements Channel {
     static final String UNSUPPORTED = ClientSession.unsupported("scheduled and prepared messages");
 
-    /** Further requests wait here, since the server limits the open requests of a connection. */
+    /** The limit of requests in flight. Further requests wait here, because the server limits them per connection. */
     private static final int MAX_SENT_COUNT = 1_024;
 
     private static final long MIN_RETRY_MS = 50;
@@ -51,7 +51,7 @@ final class DeferralChannel implements Channel {
     private final Set<Request<?>> sent = new LinkedHashSet<>();
     /** The futures of all requests without an outcome. Safe for any thread. */
     private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
-    /** Those of decisions. Safe for any thread. */
+    /** The futures of the decisions without an outcome. Safe for any thread. */
     private final Set<CompletableFuture<?>> decisions = ConcurrentHashMap.newKeySet();
 
     private @Nullable Link link;
@@ -83,7 +83,7 @@ final class DeferralChannel implements Channel {
         }
     }
 
-    /** Any thread. */
+    /** Cancels, commits or rolls back a message. Any thread. */
     CompletableFuture<DeferralOutcome> decide(String queue, String id, Decision decision) {
         String address = QueueAddress.of(queue).toString();
         requireName("id", id);
@@ -93,7 +93,7 @@ final class DeferralChannel implements Channel {
                 ask(number -> new Decide(number, decision, address, id, token), frame -> ((Decided) frame).outcome()));
     }
 
-    /** Any thread. */
+    /** Requests one page of a queue's scheduled or prepared messages. Any thread. */
     CompletableFuture<DeferredMessage.Page> list(String queue, boolean prepared, String after, int maxCount) {
         QueueAddress address = QueueAddress.of(queue);
         if (maxCount < 1) {
@@ -109,7 +109,10 @@ final class DeferralChannel implements Channel {
         });
     }
 
-    /** Any thread. A message whose body cannot be read is reported and left out, so that it does not block others. */
+    /**
+     * Requests an owner's overdue prepared messages. A message with an unreadable body is reported and omitted, so that
+     * it does not block the others. Any thread.
+     */
     CompletableFuture<List<DeferredMessage>> check(String group, String owner, int maxCount) {
         return ask(number -> new CheckPrepared(number, maxCount, group, owner), frame -> {
             List<DeferredMessage> overdue = new ArrayList<>();
@@ -154,7 +157,7 @@ final class DeferralChannel implements Channel {
         return end != null;
     }
 
-    /** Any thread: done when the decisions made so far have their outcomes. Never fails. */
+    /** Returns a future that completes when all decisions so far have outcomes. It never fails. Any thread. */
     CompletableFuture<Void> decided() {
         return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(toldElsewhere -> null);
@@ -206,7 +209,10 @@ final class DeferralChannel implements Channel {
         send();
     }
 
-    /** A request that waits for its repeat keeps its place among the sent ones, which limits the rate of repeats. */
+    /**
+     * Retries or fails a refused request. It counts as sent while it waits for its retry, which limits the rate of
+     * retries.
+     */
     private void refused(Request<?> request, Failure refusal) {
         if (refusal.code().retryable()) {
             Link on = link;
@@ -242,7 +248,9 @@ final class DeferralChannel implements Channel {
         }
     }
 
-    /** The repeat of a list or a check would get the same page, and so end the next connection too. */
+    /**
+     * Fails a list or a check, because its retry would get the same oversized page, and end the next connection too.
+     */
     private void failIfPaged(Request<?> request) {
         Frame frame = request.frame.apply(0);
         if (frame instanceof ListDeferred || frame instanceof CheckPrepared) {

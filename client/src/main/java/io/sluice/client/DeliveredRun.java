@@ -5,14 +5,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that came in one frame, checked.
+ * Consecutive messages that the server delivered in one frame, with their delivery metadata.
  *
- * @param generation of the subscription they came under
- * @param settledFrames number of the last frame of this consumer, over all handles, that was applied when the server
- *     gave them out
- * @param deadLetter where they come from, in a dead-letter queue; else null
- * @param messages good messages in wire form, from position 0
- * @param firstOffset of the first in its stream; 0 in other forms
+ * @param generation the generation of the subscription under which they were delivered
+ * @param settledFrames the number of this consumer's last settlement frame, counted over all handles, that the server
+ *     had applied when it dispatched these messages
+ * @param deadLetter the origin of dead letters; null for other messages
+ * @param messages the encoded messages, from position 0
+ * @param firstOffset the offset of the first message in its stream; 0 for other queue types
  */
 record DeliveredRun(
         long generation,
@@ -25,17 +25,17 @@ record DeliveredRun(
         ByteBuffer messages,
         long firstOffset,
         int partition) {
-    /** Its first message, without the bytes of the others. */
+    /** Returns a run of the first message, without the bytes of the others. */
     DeliveredRun head() {
         return part(0, 1, messages.slice(0, HandlerRunner.skip(messages, 1)));
     }
 
-    /** All but its first message. */
+    /** Returns a run of all messages but the first. */
     DeliveredRun tail() {
         return after(1);
     }
 
-    /** All but so many of its first messages. */
+    /** Returns a run without the first {@code skippedCount} messages. */
     DeliveredRun after(int skippedCount) {
         int at = HandlerRunner.skip(messages, skippedCount);
         return part(skippedCount, count - skippedCount, messages.slice(at, messages.limit() - at));
@@ -45,9 +45,9 @@ record DeliveredRun(
         return firstTag + count - 1;
     }
 
-    /** The first of its messages. */
-    DeliveredRun first(int good) {
-        return part(0, good, messages);
+    /** Returns a run of the first {@code firstCount} messages. */
+    DeliveredRun first(int firstCount) {
+        return part(0, firstCount, messages);
     }
 
     private DeliveredRun part(int skippedCount, int partCount, ByteBuffer bytes) {

@@ -9,14 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a consumer's messages to a Vert.x context one by one, as far as there is demand.
+ * The inbox of a {@link VertxConsumer}. It passes messages to a Vert.x context one by one, as far as there is demand.
  *
- * <p>Messages wait in front of the {@link HandlerRunner}. So it still knows which ones no handler has begun with, and
- * which ones went back with an earlier message of their key. <em>Invariants:</em> no more wait than three
- * times the prefetch, and one handler call runs at a time, also if a virtual thread suspends it. Safe for any thread.
+ * <p>Messages are buffered before they reach the {@link HandlerRunner}. So the runner can still determine which
+ * messages no handler has started, and which were requeued with an earlier message of their key.
+ *
+ * <p><em>Invariants:</em> at most three times the prefetch is buffered. One handler call runs at a time, even if a
+ * virtual thread suspends it. Safe for any thread.
  */
 final class DeliveryFlow implements Inbox {
-    /** After this time the other tasks of the context get their turn. */
+    /** After dispatching for this long, the flow yields to the other tasks of the context. */
     private static final long TURN_NS = 1_000_000;
 
     private final CallerContext owner;
@@ -25,23 +27,26 @@ final class DeliveryFlow implements Inbox {
     private final ArrayDeque<DeliveredRun> waiting = new ArrayDeque<>();
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
     private @Nullable Handler<VertxDelivery> handler;
-    /** For the message that is being dispatched, since the handler may be removed meanwhile. */
+    /** The handler of the message that is being dispatched, because the application may remove it meanwhile. */
     private Handler<VertxDelivery> chosen = delivery -> {};
 
     private long demand = Long.MAX_VALUE;
     private int busyCount;
     private int maxBusyCount = Integer.MAX_VALUE;
     private long generation;
-    /** Messages of that generation that the handler got and has not settled. */
+    /** The messages of {@link #generation} that the handler has received and not settled. */
     private int unsettledCount;
 
     private boolean paused;
     private final List<Runnable> afterPause = new ArrayList<>();
     private int waitingCount;
     private long waitingBytes;
-    /** A server before format 6 takes messages back without notice, and sends others in their place. */
+    /**
+     * Whether the buffer has reached twice the prefetch. This happens with a server before format 6, which requeues
+     * messages without notice and sends others in their place.
+     */
     private boolean overfull;
-    /** From {@link #pauseIfBusy} until the handler can take a message. */
+    /** True from {@link #pauseIfBusy} until the handler can accept a message. */
     private boolean blocked;
 
     private int limit = Integer.MAX_VALUE;
@@ -102,7 +107,7 @@ final class DeliveryFlow implements Inbox {
         }
     }
 
-    /** Takes no more than so many messages at once. With 0, those that wait or still arrive return to the queue. */
+    /** Limits the prefetch. With 0, the buffered messages and those that still arrive are released. */
     synchronized void limit(int count) {
         limit = count;
         tellLimit();
@@ -158,7 +163,11 @@ final class DeliveryFlow implements Inbox {
         consumer.nack(run.generation(), run.firstTag(), run.firstTag() + run.count() - 1, Outcome.RELEASE, 0);
     }
 
-    /** @param maxBusy most messages between {@link #busy} calls of 1 and -1 */
+    /**
+     * Sets the handler.
+     *
+     * @param maxBusy the maximum number of messages in progress, as {@link #busy} counts them
+     */
     synchronized void handler(@Nullable Handler<VertxDelivery> value, int maxBusy) {
         handler = value;
         maxBusyCount = maxBusy;
@@ -259,7 +268,7 @@ final class DeliveryFlow implements Inbox {
         });
     }
 
-    /** As {@link Consumer#releaseTogether}, for messages that the handler got and the application never saw. */
+    /** As {@link Consumer#releaseTogether}, for messages that reached the handler, but not the application's code. */
     void releaseTogether(List<Delivery> deliveries) {
         consumer.releaseTogether(deliveries);
         deliveries.forEach(this::settled);
@@ -275,7 +284,7 @@ final class DeliveryFlow implements Inbox {
         return stopped;
     }
 
-    /** Returns the waiting messages to the queue. Done when the handler has settled all others. */
+    /** Releases the buffered messages. The future completes when the handler has settled all other messages. */
     CompletableFuture<Void> stop() {
         synchronized (this) {
             stopped = true;
@@ -283,7 +292,7 @@ final class DeliveryFlow implements Inbox {
             endPause();
         }
         consumer.stop();
-        // On the context, where a message that is just being dispatched has been counted.
+        // Check on the context, so that a message that is being dispatched now has been counted.
         var unused = owner.passed().thenRun(() -> {
             boolean done;
             synchronized (this) {

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Gathers the messages that wait in a consumer into lists. No list waits to fill up.
+ * Collects a consumer's buffered messages into lists for a {@link ListHandler}. It never waits for a list to fill up.
  *
  * <p><em>Confined to:</em> the consumer's serial executor.
  */
@@ -27,12 +27,18 @@ final class DeliveryLists {
         this.autoAck = autoAck;
     }
 
-    /** The messages of a list that failed come again one by one, so that the one at fault shows. */
+    /**
+     * Returns whether the message gets a list of its own. Redelivered messages do, which isolates the one that made a
+     * list fail.
+     */
     private static boolean goesAlone(Delivery delivery) {
         return delivery.deliveryCount() > 1;
     }
 
-    /** Call it before the message counts as begun, since it may run the handler. */
+    /**
+     * Flushes the current list if the next message needs its own. Call it before that message counts as started,
+     * because this may run the handler.
+     */
     void makeWayFor(Delivery next) {
         if (goesAlone(next)) {
             flush();

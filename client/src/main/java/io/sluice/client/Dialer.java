@@ -29,7 +29,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one connection: TCP, TLS, CONNECT and its answer. <em>Confined to:</em> the client's event loop. */
+/**
+ * Opens connections to nodes: it connects over TCP or TLS, sends CONNECT, and waits for the response. <em>Confined
+ * to:</em> the client's event loop.
+ */
 final class Dialer {
     private static final long FEATURES = Features.SETTLED
             | Features.LZ4
@@ -49,7 +52,7 @@ final class Dialer {
     private final Context loop;
     private final ClientOptions options;
     private final NetClientOptions netOptions;
-    /** Made on the event loop: Vert.x would else close it with the verticle that made the client. */
+    /** Created on the event loop, because Vert.x would otherwise close it with the verticle that created the client. */
     private @Nullable NetClient net;
 
     /** A connection that the server accepted. */
@@ -83,7 +86,7 @@ final class Dialer {
         return net;
     }
 
-    /** PEM is ASCII. Without zeros and a byte order mark, UTF-16 is too. */
+    /** Reads a PEM file as ASCII. Dropping zeros and other bytes also converts UTF-16 and a byte order mark. */
     private static Buffer ascii(Path file) throws IOException {
         return Buffer.buffer(Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("[^\\x01-\\x7F]", ""));
     }
@@ -100,12 +103,15 @@ final class Dialer {
         try {
             return new PemTrustOptions().addCertValue(ascii(file));
         } catch (IOException unreadable) {
-            // Vert.x also looks on the class path, and else reports the file when it connects.
+            // Vert.x also searches the class path, and otherwise reports the missing file when it connects.
             return new PemTrustOptions().addCertPath(file.toString());
         }
     }
 
-    /** Fails with a {@link SluiceException}: UNAVAILABLE where no server answered, else with the server's code. */
+    /**
+     * Connects and logs in. The future fails with a {@link SluiceException}, whose code is the server's, or UNAVAILABLE
+     * if no server responded.
+     */
     Future<Dialed> dial(NodeAddress endpoint, String key, byte[] resumeToken) {
         return connect(endpoint)
                 .recover(failure -> Future.failedFuture(new SluiceException(
@@ -124,7 +130,7 @@ final class Dialer {
         }
     }
 
-    /** With the cause, which alone says what a TLS handshake failed for. */
+    /** Describes a failure to connect. It includes the root cause, which alone explains a failed TLS handshake. */
     private String reason(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

@@ -3,14 +3,14 @@ package io.sluice.client;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Callbacks taken out of the window with their outcome, to be run outside its lock. */
+/** Publish callbacks that have the same outcome. They are collected under the publisher's lock, and run outside it. */
 final class DueCallbacks implements Runnable {
     private PublishCallback[] callbacks = new PublishCallback[64];
     private long[] sequences = new long[64];
     private int count;
     private final @Nullable PublishRejectedException rejection;
 
-    /** @param rejection outcome of all of them, null: confirmed */
+    /** @param rejection the outcome of all these messages, or null if they are confirmed */
     DueCallbacks(@Nullable PublishRejectedException rejection) {
         this.rejection = rejection;
     }
@@ -28,7 +28,7 @@ final class DueCallbacks implements Runnable {
         return count;
     }
 
-    /** Tells every callback; one that throws does not keep the others from being told. */
+    /** Runs every callback, even if some throw. The last exception is rethrown afterwards. */
     @Override
     public void run() {
         Throwable thrown = null;

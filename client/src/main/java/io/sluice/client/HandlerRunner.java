@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands delivered messages to the application. Checks them, calls the handler, and returns those that are damaged or
- * whose handler threw.
+ * Passes delivered messages to the application's handler. It validates them, calls the handler, and requeues those that
+ * are damaged or whose handler threw.
  *
  * <p><em>Confined to:</em> the consumer's serial executor, except where a method says otherwise.
  */
@@ -26,10 +26,10 @@ final class HandlerRunner {
     private boolean stopped;
     private Begun begun = new Begun(0, 0);
 
-    /** The last message that a handler has begun with. Each subscription is a generation, and has tags of its own. */
+    /** The last message that a handler has started. Each subscription is a new generation, with its own tags. */
     record Begun(long generation, long tag) {}
 
-    /** When a handler may begin with a message. */
+    /** When a handler may start a message: now, after a reconnect, or never. */
     private enum Start {
         NOW,
         LATER,
@@ -37,8 +37,10 @@ final class HandlerRunner {
     }
 
     /**
-     * @param batch takes several first deliveries at once; null: each goes to {@code single}
-     * @param lists takes all messages instead of the other two
+     * The application's handler, in the forms in which it can be called.
+     *
+     * @param batch receives a whole run of first deliveries; if it is null, each message goes to {@code single}
+     * @param lists receives all messages instead of the other two handlers, unless it is null
      */
     record Handlers(DeliveryHandler single, @Nullable BatchHandler batch, DeliveryLists.@Nullable Taker lists) {
         static Handlers of(ListHandler handler, int maxCount) {
@@ -67,25 +69,25 @@ final class HandlerRunner {
                 handlers.lists() == null ? null : new DeliveryLists(consumer, handlers.lists(), callbacks, autoAck);
     }
 
-    /** Hands over the messages that were gathered for a list. */
+    /** Passes the messages that were collected for a list to the handler. */
     void finish() {
         if (lists != null) {
             lists.flush();
         }
     }
 
-    /** Any thread: no handler begins with a further message. */
+    /** Prevents handlers from starting further messages, and returns the last started one. Any thread. */
     synchronized Begun stop() {
         stopped = true;
         return begun;
     }
 
-    /** Any thread: whether that message has left the inbox. */
+    /** Returns whether the message has left the inbox. Any thread. */
     synchronized boolean hasBegun(long generation, long tag) {
         return begun.generation() == generation && tag <= begun.tag();
     }
 
-    /** Any thread: returns those messages of the runs that no handler has begun with. None will begin with them. */
+    /** Returns those messages of the runs that no handler has started, and prevents their start. Any thread. */
     synchronized List<DeliveredRun> withdraw(Iterable<DeliveredRun> runs) {
         List<DeliveredRun> withdrawn = new ArrayList<>();
         for (DeliveredRun run : runs) {
@@ -103,7 +105,7 @@ final class HandlerRunner {
                 : run;
     }
 
-    /** Decides about the messages up to this tag. */
+    /** Decides whether the run's messages up to this tag may start, and if so marks them as started. */
     private synchronized Start begin(DeliveredRun run, long lastTag) {
         if (stopped || !consumer.holds(run) || hasBegun(run.generation(), lastTag)) {
             return Start.NEVER;
@@ -114,7 +116,10 @@ final class HandlerRunner {
         return Start.NOW;
     }
 
-    /** Returns false if the consumer has no connection. Call it again with the same run when it has one. */
+    /**
+     * Passes a run to the handler. Returns false if the consumer has no connection. The caller must then pass the same
+     * run again after the reconnect.
+     */
     boolean dispatch(DeliveredRun whole) {
         DeliveredRun run = rest(whole);
         if (run.count() == 0) {
@@ -135,11 +140,11 @@ final class HandlerRunner {
         return start != Start.LATER;
     }
 
-    /** Returns why it has stopped before the end of the run, if it has. */
+    /** Passes valid messages to the handler. Returns {@code NOW} if it reached the end of the run, or else why not. */
     private Start handle(DeliveredRun run) {
         DeliveryBatch batch = new DeliveryBatch(consumer, run);
         ReturnedKeys returned = consumer.returnedKeys();
-        // A handler that threw on a batch gets its messages again one by one, so that the one at fault shows.
+        // Redelivered messages go one by one, which isolates the message that made a batch fail.
         if (handlers.batch() != null && run.count() > 1 && run.deliveryCount() == 1 && returned.isEmpty()) {
             Start start = begin(run, run.lastTag());
             if (start == Start.NOW) {
@@ -193,7 +198,10 @@ final class HandlerRunner {
         }
     }
 
-    /** A message that is damaged in the log counts as failed, so it becomes a dead letter. Later ones may be good. */
+    /**
+     * Nacks the damaged message at an index, so that it eventually becomes a dead letter. Releases the later messages,
+     * which may be intact.
+     */
     private void giveBackFrom(int index, DeliveredRun run) {
         long damaged = run.firstTag() + index;
         long last = run.firstTag() + run.count() - 1;
@@ -203,7 +211,7 @@ final class HandlerRunner {
         }
     }
 
-    /** Where the messages of a run begin that were not seen before. */
+    /** Returns the byte position after the first {@code count} messages, or the limit if they are malformed. */
     static int skip(ByteBuffer messages, int count) {
         int at = 0;
         for (int i = 0; i < count; i++) {

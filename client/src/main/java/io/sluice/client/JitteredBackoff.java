@@ -3,8 +3,8 @@ package io.sluice.client;
 import java.util.function.DoubleSupplier;
 
 /**
- * Waits between attempts: they double up to a bound, and each is drawn from its upper half, so that many clients don't
- * come back at once.
+ * Computes the delays between retries. The delay doubles up to a limit. Each result is a random value in the upper half
+ * of that delay, so that many clients do not retry at once.
  */
 final class JitteredBackoff {
     private final long minMs;
@@ -12,7 +12,7 @@ final class JitteredBackoff {
     private final DoubleSupplier random;
     private long nextMs;
 
-    /** @param random draws from 0 to 1 */
+    /** @param random supplies numbers from 0 to 1 */
     JitteredBackoff(long minMs, long maxMs, DoubleSupplier random) {
         this.minMs = minMs;
         this.maxMs = maxMs;

@@ -17,17 +17,17 @@ import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
 /**
- * One connection: frames in, frames out, and whether either side has been heard lately.
+ * One TCP connection to a node. It encodes and decodes frames, and tracks whether the server still responds.
  *
- * <p>Small frames that gather in a turn of the event loop leave in one write at its end. <em>Confined to:</em> the
+ * <p>Small frames that are sent in one pass of the event loop are combined into one write. <em>Confined to:</em> the
  * client's event loop.
  */
 final class Link {
     private static final int OUT_BYTES = 1024;
-    /** Calls of {@link #probe} without an answer after which another server is sought. */
+    /** The number of {@link #probe} calls without a response after which the client tries another server. */
     private static final int MAX_UNANSWERED = 6;
 
-    /** Calls of {@link #probe} after which a silent server is asked although it owes no answer. */
+    /** The number of {@link #probe} calls after which an idle server is probed although no response is due. */
     private static final int MAX_IDLE = 8;
 
     private final NetSocket socket;
@@ -41,7 +41,7 @@ final class Link {
     private boolean sentSinceTick;
     private int silentTicks;
     private boolean dismissed;
-    /** Attempts at other servers that have to fail before a dismissed client may stay. */
+    /** The attempts at other servers that must still fail before the client may stay despite a GOAWAY. */
     private int untriedCount;
 
     private boolean pinned;
@@ -63,15 +63,15 @@ final class Link {
     }
 
     /**
-     * @param onFrame takes each frame
-     * @param onLost told once why the connection ended, unless {@link #close} ended it
+     * @param onFrame receives each frame
+     * @param onLost receives, once, the reason why the connection ended, unless {@link #close} ended it
      */
     void handlers(Consumer<Frame> onFrame, Consumer<String> onLost) {
         frames = onFrame;
         lost = onLost;
     }
 
-    /** Sends at the end of this turn. */
+    /** Buffers a frame, and sends it in a later task of the event loop. */
     void send(Frame frame) {
         if (closed) {
             return;
@@ -84,7 +84,7 @@ final class Link {
         FrameEncoder.encode(frame, out);
     }
 
-    /** Sends now, the messages without a copy; {@code body} stays the caller's. */
+    /** Sends a frame at once, without copying its messages. The caller keeps its reference to {@code body}. */
     void sendNow(Carrier frame, ByteBuf body) {
         if (closed) {
             return;
@@ -93,7 +93,8 @@ final class Link {
         note(frame);
         ByteBuf head = Unpooled.buffer(256);
         FrameEncoder.encodeHead(frame, head);
-        // Netty would merge a composite buffer on the heap, before it copies that for the system call.
+        // Write head and body separately, because Netty would merge a composite buffer on the heap before it copies it
+        // for the system call.
         var unused = VertxSockets.handlerContext(socket).write(head);
         write(body.retainedSlice());
     }
@@ -106,7 +107,7 @@ final class Link {
         };
     }
 
-    /** Whether it has carried requests, replies or transactions, which can fail when it ends. */
+    /** Returns whether the connection has carried requests, replies or transactions, which a move could make fail. */
     boolean isPinned() {
         return pinned;
     }
@@ -130,7 +131,7 @@ final class Link {
     }
 
     /**
-     * To be called twice a heartbeat interval.
+     * Closes the connection if the server has been silent for too long. Call it twice per heartbeat interval.
      *
      * @return whether a heartbeat is due because nothing was sent since the last tick
      */
@@ -146,8 +147,8 @@ final class Link {
     }
 
     /**
-     * To be called regularly: asks a server for a sign of life that has been silent since something was sent to it, or
-     * for a longer time. A server answers that at once.
+     * Sends a heartbeat if the server has been silent since the last write, or has been idle for longer. A server
+     * responds to it at once. Call this method regularly.
      */
     void probe() {
         if (sentSinceHeard ? ++unansweredProbes > 1 : ++idleProbes >= MAX_IDLE) {
@@ -155,28 +156,32 @@ final class Link {
         }
     }
 
-    /** The server asked its clients to go elsewhere. @param otherCount attempts that reach all other servers */
+    /**
+     * Records that the server has sent GOAWAY.
+     *
+     * @param otherCount the number of attempts that reach all other servers
+     */
     void dismissed(int otherCount) {
         dismissed = true;
         untriedCount = Math.max(1, otherCount);
     }
 
-    /** Another server did not take the client. If none does and this one confirms again, the client stays. */
+    /** Records a failed attempt at another server. If all fail and this server confirms again, the client stays. */
     void refusedElsewhere() {
         untriedCount--;
     }
 
-    /** Whether another server would be better: this one sends its clients away, or does not answer. */
+    /** Returns whether the client should move, because this server has sent GOAWAY or does not respond. */
     boolean isToBeLeft() {
         return dismissed || unansweredProbes >= MAX_UNANSWERED;
     }
 
-    /** Whether it has ended because a frame exceeded {@link ClientOptions#maxFrameBytes}. */
+    /** Returns whether the connection has ended because a frame exceeded {@link ClientOptions#maxFrameBytes}. */
     boolean gotOversizedFrame() {
         return decoder.isOversized();
     }
 
-    /** Closes without telling {@code onLost}; what was sent before still goes out. */
+    /** Sends the buffered frames and closes the connection, without calling {@code onLost}. */
     void close() {
         flush();
         if (!closed) {
@@ -201,7 +206,7 @@ final class Link {
         }
     }
 
-    /** A frame before this one may have ended the connection. */
+    /** Passes a frame to the handler, unless an earlier frame has ended the connection. */
     private void dispatch(Frame frame) {
         if (untriedCount <= 0 && (frame.type() == FrameType.CONFIRM || frame.type() == FrameType.SETTLED)) {
             dismissed = false;

@@ -1,8 +1,8 @@
 package io.sluice.client;
 
-/** Where a node listens. */
+/** The host and the port at which a node accepts clients. */
 record NodeAddress(String host, int port) {
-    /** @throws IllegalArgumentException where the text is not {@code host:port} */
+    /** @throws IllegalArgumentException if the text is not {@code host:port} */
     static NodeAddress parse(String text) {
         int colon = text.lastIndexOf(':');
         try {

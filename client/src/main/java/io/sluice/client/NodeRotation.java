@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node to try next: where the last one sent us first, then all that are known in turn, seeds before what servers
- * named.
+ * Chooses the node that the client tries next. The nodes that a GOAWAY has suggested come first. Then it rotates
+ * through all known nodes: the seeds, followed by the nodes that servers have announced.
  */
 final class NodeRotation {
     private final Deque<NodeAddress> preferred = new ArrayDeque<>();
@@ -30,7 +30,7 @@ final class NodeRotation {
         return named != null ? named : known.get(Math.floorMod(turn++, known.size()));
     }
 
-    /** The next one that is not {@code current}, unless no other is known. */
+    /** Returns the next node other than {@code current}, unless no other node is known. */
     NodeAddress nextBut(@Nullable NodeAddress current) {
         NodeAddress named = next();
         for (int i = 0; i < known.size() && named.equals(current); i++) {
@@ -39,20 +39,20 @@ final class NodeRotation {
         return named;
     }
 
-    /** Null unless the application named that endpoint too. */
+    /** Returns the address if it is one of the application's seeds, or else null. */
     @Nullable
     NodeAddress seed(String named) {
         return parsed(List.of(named)).stream().filter(seeds::contains).findAny().orElse(null);
     }
 
-    /** Endpoints that a server named for everybody; those it does not name any more are forgotten, seeds excepted. */
+    /** Replaces the nodes that a server has announced. The seeds always stay. */
     void learn(List<String> named) {
         known.clear();
         known.addAll(seeds);
         parsed(named).stream().filter(endpoint -> !known.contains(endpoint)).forEach(known::add);
     }
 
-    /** Endpoints to try first, once. */
+    /** Sets the nodes to try first, once each. */
     void prefer(List<String> named) {
         preferred.clear();
         preferred.addAll(parsed(named));
@@ -64,7 +64,7 @@ final class NodeRotation {
             try {
                 endpoints.add(NodeAddress.parse(text));
             } catch (IllegalArgumentException e) {
-                // A server's odd address is no reason to fail: the seeds remain.
+                // Skip a malformed address from a server, because the seeds remain usable.
                 continue;
             }
         }

@@ -6,16 +6,19 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a queue with order by key that have left the inbox and are not settled. If one of them times out,
- * the client needs its key, since the later messages of that key return with it. Safe for any thread.
+ * Tracks the messages of a queue with order by key that have left the inbox and are not settled. If one of them times
+ * out, the client needs its message key, because the later messages of that key are requeued with it. Safe for any
+ * thread.
  */
 final class OpenDeliveries {
     private final TreeMap<Long, Delivery> byTag = new TreeMap<>();
     private long generation;
-    /** Read without the lock at each ack; most queues have no order by key. */
+    /** Whether a message was ever added. Each ack reads this without the lock, as most queues have no order by key. */
     private volatile boolean used;
 
-    /** @param tooMany whether the server cannot hold so many for this consumer */
+    /**
+     * @param tooMany tests whether a number of messages exceeds what the server can have checked out to this consumer
+     */
     synchronized void add(Delivery delivery, IntPredicate tooMany) {
         if (delivery.generation() != generation) {
             byTag.clear();
@@ -23,7 +26,7 @@ final class OpenDeliveries {
         }
         used = true;
         byTag.put(delivery.tag(), delivery);
-        // An application need not settle the messages that returned behind another one of their key.
+        // Drop the oldest, because an application need not settle messages that were requeued with an earlier one.
         if (tooMany.test(byTag.size())) {
             byTag.pollFirstEntry();
         }
@@ -41,7 +44,10 @@ final class OpenDeliveries {
         }
     }
 
-    /** Removes the server's oldest unacked message, and withdraws the later ones of its key. Null if it is settled. */
+    /**
+     * Removes and returns the message that has timed out, which is the oldest unacked one on the server. Also withdraws
+     * the later messages of its key. Returns null if the message is settled.
+     */
     synchronized @Nullable Delivery takeOldest(long ofGeneration, long tag) {
         Delivery oldest = ofGeneration == generation ? byTag.get(tag) : null;
         if (oldest == null) {

@@ -11,11 +11,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What verticles have opened on one client, from the moment at which they asked for it.
+ * Tracks the publishers, consumers, addresses and checkers that verticles open on one client, and closes them in order.
+ * A stream is tracked from the moment at which it is requested.
  *
- * <p>Vert.x runs a verticle's close hooks all at once. This class orders them: sources close first, since the work that
- * they finish may publish. Sources that were opened outside verticles close before a closing Vert.x undeploys its
- * verticles, which may do their work. Safe for any thread.
+ * <p>Vert.x runs all close hooks of a verticle at once. This class closes the <em>sources</em> (the streams that
+ * deliver work) first, because the work that they finish may publish. Sources that were opened outside verticles close
+ * before a closing Vert.x undeploys its verticles, which may do their work. Safe for any thread.
  */
 final class OpenStreams {
     enum Kind {
@@ -23,7 +24,12 @@ final class OpenStreams {
         PUBLISHER
     }
 
-    /** How to close a stream. Closing twice is harmless. @param ended done when it has ended, for whatever reason */
+    /**
+     * The means to close a stream.
+     *
+     * @param close closes the stream; a second call is harmless
+     * @param ended completes when the stream has ended, for whatever reason
+     */
     record Closer(Supplier<CompletableFuture<Void>> close, CompletableFuture<Void> ended) {}
 
     private static final class Entry {

@@ -11,29 +11,33 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a publisher holds without an outcome: sequences, their callbacks in a ring, and the batches that carry them.
+ * Stores a producer's messages that have no outcome yet. It assigns their sequence numbers, keeps their callbacks in a
+ * ring, and groups them into batches within the server's credit.
  *
- * <p>Batching is natural: a batch that is not full is sent at once while few frames are under way, else it goes on
- * filling until an outcome makes room. So latency is lowest when there is little to send, and batches grow by
- * themselves when there is much.
+ * <p>Batching needs no timer. A batch that is not full is sent at once while few frames are in flight. Otherwise it
+ * keeps filling until an outcome arrives. So latency is lowest under a light load, and batches grow under a heavy one.
  *
- * <p><em>Invariants:</em> sequences from {@code lowest} to {@code next - 1} are in the ring; each is in exactly one of
- * {@code sent}, {@code waiting} or {@code forming}, in this order. <em>Confined to:</em> the publisher's lock.
+ * <p><em>Invariants:</em> the sequence numbers from {@code lowest} to {@code next - 1} are in the ring. Each is in
+ * exactly one of {@code sent}, {@code waiting} and {@code forming}, in this order. <em>Confined to:</em> the
+ * publisher's lock.
  */
 final class Outbox {
     private static final PublishCallback TOLD_WITH_THE_LAST = (sequence, rejection) -> {};
 
-    /** PUBLISH frames under way beyond which a batch that is not full waits. */
+    /** The number of PUBLISH frames in flight at which a batch that is not full waits. */
     static final int FRAMES_UNDER_WAY = 4;
 
-    /** The same for each partition. More would only make its batches smaller. */
+    /** The same limit for the producer of one partition. A higher one would only make its batches smaller. */
     static final int FRAMES_OF_PARTITION = 1;
 
     private final PublisherOptions options;
     private final int framesUnderWay;
     private final @Nullable PublishCallback[] ring;
     private final Deque<PublishBatch> sent = new ArrayDeque<>();
-    /** The last of {@code sent} that make a batch wait. A forwarded message may stay open for long, and must not. */
+    /**
+     * The latest batches of {@code sent}, which count as frames in flight. Older batches stop counting, because a
+     * forwarded message may stay without an outcome for long.
+     */
     private final Deque<PublishBatch> underWay = new ArrayDeque<>();
 
     private final Deque<PublishBatch> waiting = new ArrayDeque<>();
@@ -44,28 +48,28 @@ final class Outbox {
     private long lowest = 1;
     private long sentThrough;
 
-    /** Highest sequence that was ever written to a connection. */
+    /** The highest sequence number that was ever written to a connection. */
     private long everSentThrough;
 
-    /** Whether the server said that it did not store {@code lowest}: then it stored nothing after it either. */
+    /** Whether the server has reported that it did not store {@code lowest}, and so stored no later message either. */
     private boolean lowestNotStored;
 
     private int pending;
     private long pendingBytes;
-    /** In cost: {@link io.sluice.protocol.frame.PublishCredit#cost}. */
+    /** The credit that was used, in units of {@link io.sluice.protocol.frame.PublishCredit#cost}. */
     private long creditUsed;
 
     private long creditLimit;
 
-    /** A message the server throttled, to be published again under a new sequence. */
+    /** A message that is to be published again under a new sequence number, for example because it was throttled. */
     private record Retry(String queue, ByteBuf message, PublishCallback callback) {}
 
-    /** What a reopened producer's last sequence means. */
+    /** The result of comparing a reopened producer's last sequence number with this outbox. */
     enum Reopened {
         GOES_ON,
-        /** The server knows less than was confirmed: it forgot this producer. */
+        /** The server has a lower number than it has confirmed, so it has lost this producer's state. */
         FORGOTTEN,
-        /** It knows more than was ever sent here: another publisher used the name. */
+        /** The server has a higher number than this outbox has assigned, so another publisher has used the name. */
         TAKEN_OVER
     }
 
@@ -79,7 +83,7 @@ final class Outbox {
         ring = new PublishCallback[Integer.highestOneBit(2 * options.windowMessages() - 1)];
     }
 
-    /** Starts after the sequences that an earlier publisher of this name used. */
+    /** Starts numbering after the sequence numbers that an earlier publisher of this name has used. */
     void begin(long lastSequence, long newCreditLimit) {
         next = lastSequence + 1;
         lowest = next;
@@ -89,7 +93,7 @@ final class Outbox {
         creditLimit = newCreditLimit;
     }
 
-    /** For so many messages, which have these bytes together. */
+    /** Returns whether the window has capacity for {@code count} messages of this total size. */
     boolean hasRoom(int count, int bytes) {
         return pending == 0
                 || (pending + count <= options.windowMessages()
@@ -97,7 +101,7 @@ final class Outbox {
                         && pendingBytes + bytes <= options.windowBytes());
     }
 
-    /** Messages without an outcome. */
+    /** Returns the number of messages without an outcome. */
     int pending() {
         return pending;
     }
@@ -112,7 +116,7 @@ final class Outbox {
         return count;
     }
 
-    /** Only when there is room. */
+    /** Adds a message. The caller must have checked the window's capacity. */
     void append(String queue, Message message, int bodyCrc, int messageBytes, PublishCallback callback) {
         batchFor(queue, messageBytes).append(queue, message, bodyCrc);
         pending++;
@@ -120,7 +124,7 @@ final class Outbox {
         ring[index(next++)] = callback;
     }
 
-    /** The same for a message in wire form. */
+    /** Adds a message that is already encoded. The caller must have checked the window's capacity. */
     void appendEncoded(String queue, ByteBuf message, PublishCallback callback) {
         batchFor(queue, message.readableBytes()).appendEncoded(queue, message);
         pending++;
@@ -128,7 +132,10 @@ final class Outbox {
         ring[index(next++)] = callback;
     }
 
-    /** Only when there is room. They travel alone, and the callback is told of them as of one. */
+    /**
+     * Adds a transaction as a batch of its own, whose callback is called once for all its messages. The caller must
+     * have checked the window's capacity.
+     */
     void append(Transaction.Content content, PublishCallback callback) {
         if (forming != null) {
             waiting.add(forming);
@@ -157,29 +164,29 @@ final class Outbox {
         return fresh;
     }
 
-    /** Whether {@link #next} may have something, credit aside. */
+    /** Returns whether {@link #next} would return a batch if there were enough credit. */
     boolean wantsSending() {
         return !waiting.isEmpty() || (forming != null && underWay.size() < framesUnderWay);
     }
 
-    /** The last sequence under way if a batch that is not full must wait; else 0. */
+    /** Returns the last sent sequence number if a batch that is not full must wait, or else 0. */
     long gathersBehind() {
         return underWay.size() < framesUnderWay ? 0 : sentThrough;
     }
 
-    /** No batch waits any longer for those that begin at this sequence or before. */
+    /** Stops counting the batches that begin at or before this sequence number as frames in flight. */
     void stopGatheringBehind(long sequence) {
         while (!underWay.isEmpty() && underWay.element().firstSequence() <= sequence) {
             underWay.remove();
         }
     }
 
-    /** Whether a further message would join others that are not sent yet. */
+    /** Returns whether a further message would join an unsent batch. */
     boolean isFilling() {
         return forming != null;
     }
 
-    /** The batch to send now, or null; it counts as sent. */
+    /** Returns the batch to send now and marks it as sent, or returns null. */
     @Nullable
     PublishBatch next() {
         if (!wantsSending()) {
@@ -217,7 +224,7 @@ final class Outbox {
         return first;
     }
 
-    /** First sequence under way, -1 where nothing is. */
+    /** Returns the oldest sent sequence number without an outcome, or -1 if there is none. */
     long oldestSent() {
         return sent.isEmpty() ? -1 : lowest;
     }
@@ -226,7 +233,10 @@ final class Outbox {
         creditLimit = Math.max(creditLimit, newCreditLimit);
     }
 
-    /** Moves what of {@code first … last} has no outcome yet into {@code outcomes}; other numbers are of no effect. */
+    /**
+     * Moves the callbacks of the sent messages {@code first … last} into {@code outcomes}. Messages that already have
+     * an outcome are skipped.
+     */
     void complete(long first, long last, DueCallbacks outcomes) {
         long to = Math.min(last, sentThrough);
         for (long sequence = Math.max(first, lowest); sequence <= to; sequence++) {
@@ -242,9 +252,9 @@ final class Outbox {
     }
 
     /**
-     * Takes what the server throttled out, to be put back by {@link #readmit}.
+     * Sets throttled messages aside, until {@link #readmit} publishes them again.
      *
-     * @param refused gets what must not be sent in parts
+     * @param refused receives the callbacks of atomic batches, which are not retried
      */
     void setAside(long first, long last, DueCallbacks refused) {
         for (PublishBatch batch : List.copyOf(sent)) {
@@ -267,7 +277,8 @@ final class Outbox {
     }
 
     /**
-     * Publishes what was set aside again, under new sequences, as far as the ring has room; answers whether all went.
+     * Gives new sequence numbers to the messages that were set aside, as far as the ring has capacity. Returns whether
+     * none is left.
      */
     boolean readmit() {
         while (!retries.isEmpty() && next - lowest < ring.length) {
@@ -288,7 +299,7 @@ final class Outbox {
         }
     }
 
-    /** The connection or the handle is gone: what is under way will be sent again, in order. */
+    /** Queues the sent batches to be sent again in order, because the connection or the handle is gone. */
     void disconnected() {
         for (PublishBatch batch = sent.pollLast(); batch != null; batch = sent.pollLast()) {
             waiting.addFirst(batch);
@@ -298,8 +309,8 @@ final class Outbox {
     }
 
     /**
-     * The producer is open under a new handle: everything from the first batch with an open message on is sent again,
-     * under the same sequences and without a gap. What the server knows already it answers with the recorded outcome.
+     * Continues under a new handle. All batches from the first one without an outcome are sent again, with the same
+     * sequence numbers and without a gap. The server responds to known sequence numbers with their recorded outcomes.
      */
     Reopened reopened(long lastSequence, long newCreditLimit) {
         creditUsed = 0;
@@ -314,16 +325,16 @@ final class Outbox {
         return Reopened.GOES_ON;
     }
 
-    /** The server refused sequences from this one on as out of sequence. */
+    /** Records that the server has refused the messages from this sequence number on as out of sequence. */
     void refusedFrom(long firstSequence) {
         lowestNotStored |= firstSequence == lowest;
     }
 
     /**
-     * Starts over with a server that forgot this producer. Messages that it cannot have stored get new sequences; the
-     * others fail.
+     * Starts over after the server has lost this producer's state. Messages that the server cannot have stored get new
+     * sequence numbers, and the others fail.
      *
-     * @return messages that fail, since it is unknown whether they were stored
+     * @return the callbacks of the messages that fail, because they may or may not have been stored
      */
     DueCallbacks forgotten(long lastSequence, ErrorCode code, String message) {
         DueCallbacks unknown = new DueCallbacks(new PublishRejectedException(code, message, 0));
@@ -360,8 +371,8 @@ final class Outbox {
     }
 
     /**
-     * Gives up what no server can have: what was never sent, and what was throttled and set aside. Nothing may be
-     * appended afterwards.
+     * Cancels the messages that no server can have stored: those that were never sent, and those that were set aside.
+     * Nothing may be appended afterwards.
      */
     void cancelUnsent(DueCallbacks outcomes) {
         for (long sequence = Math.max(lowest, everSentThrough + 1); sequence < next; sequence++) {
@@ -380,9 +391,9 @@ final class Outbox {
     }
 
     /**
-     * Gives everything up, what was set aside too.
+     * Fails all messages, including those that were set aside.
      *
-     * @param code for messages that were certainly not stored; for the others this is unknown
+     * @param code the error code of the messages that were certainly not stored; the others fail with UNAVAILABLE
      */
     List<DueCallbacks> failAll(ErrorCode code, String message) {
         DueCallbacks notStored = new DueCallbacks(new PublishRejectedException(code, message, 0));
@@ -402,18 +413,22 @@ final class Outbox {
         return List.of(unknown, notStored);
     }
 
-    /** As {@link #failAll}, for a producer that is gone with its group. Further messages begin at sequence 1. */
+    /** As {@link #failAll}, for a producer that was deleted with its group. Further messages begin at number 1. */
     List<DueCallbacks> restart(ErrorCode code, String message) {
         List<DueCallbacks> failed = failAll(code, message);
         begin(0, 0);
         return failed;
     }
 
-    /** The producer is open for the first time since {@link #restart}. @return what had to be given up */
+    /**
+     * Continues after the producer was opened for the first time since {@link #restart}.
+     *
+     * @return the callbacks of the messages that fail
+     */
     List<DueCallbacks> openedAnew(long lastSequence, long newCreditLimit) {
         creditUsed = 0;
         creditLimit = newCreditLimit;
-        // The server would take sequences that it knows for repeats, and confirm them without storing anything.
+        // The server would treat known sequence numbers as duplicates, and confirm them without storing anything.
         return lastSequence == 0
                 ? List.of()
                 : List.of(forgotten(lastSequence, ErrorCode.UNAVAILABLE, "the queue group was made anew: try again"));

@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Sends a publisher's messages straight to their partitions, through one producer for each.
+ * Routes a publisher's messages directly to their partitions, through one producer for each partition.
  *
- * <p>The server forwards what it gets by the plain name, and a direct message could overtake that. So a queue that was
- * used by its plain name stays with it, until it grows. Safe for any thread.
+ * <p>A message can also go to the queue's <em>plain name</em> through the home group's producer, and the server then
+ * forwards it to its partition. A direct message could overtake a forwarded one. So a queue that was used by its plain
+ * name keeps that route until it gets more partitions. Safe for any thread.
  */
 final class PartitionChannels {
-    /** Messages without a key go to one partition while its batch fills, up to so many. */
+    /** The maximum number of messages without a message key that go to one partition while its batch fills. */
     private static final int TURN_COUNT = 256;
 
     private final ProducerChannel home;
@@ -40,7 +41,7 @@ final class PartitionChannels {
         return 1L << (queue.hashCode() & (Long.SIZE - 1));
     }
 
-    /** Returns whether any queue is reached directly now. */
+    /** Updates which queues are reached directly, from the server's list. Returns whether there is any such queue. */
     synchronized boolean learn(List<GroupPartitions.Divided> queues) {
         Map<String, Partitioner> next = new HashMap<>();
         for (GroupPartitions.Divided each : queues) {
@@ -49,7 +50,7 @@ final class PartitionChannels {
                 next.put(each.queue(), each.partitioner());
             }
         }
-        // A node that lags behind may not know the queues yet.
+        // A lagging node may not report the queues yet. Messages by the plain name must then wait for the direct ones.
         if (next.isEmpty() && !direct.isEmpty()) {
             home.buffer().followPartitions();
         }
@@ -77,7 +78,10 @@ final class PartitionChannels {
         return channel.buffer();
     }
 
-    /** By chance, since one counter would fall in step with a program that alternates between queues. */
+    /**
+     * Chooses the partition of a message without a message key. The choice is random, because a shared counter could
+     * fall in step with a program that alternates between queues.
+     */
     private int inTurn(Partitioner partitioner) {
         ProducerChannel last = channels.get(Math.floorMod(turn, partitioner.count()));
         if (--leftInTurn <= 0 || last == null || !last.buffer().ask(Outbox::isFilling)) {
@@ -90,7 +94,10 @@ final class PartitionChannels {
                         && channels.get(each).buffer().isStalled());
     }
 
-    /** A transaction goes by the plain name. It follows the direct messages, and all later ones follow it. */
+    /**
+     * Keeps the order around a transaction, which always uses the plain name. The transaction waits for the earlier
+     * direct messages, and all later messages use the plain name too.
+     */
     synchronized void beforeCommit(Transaction.Content content) {
         String prefix = group + "/";
         for (Transaction.Addressed each : content.messages()) {
@@ -103,7 +110,7 @@ final class PartitionChannels {
         }
     }
 
-    /** No further message goes directly. Returns the producers that were opened. */
+    /** Routes no further message directly. Returns the partitions' producers that were opened. */
     synchronized List<ProducerChannel> stop() {
         stopped = true;
         direct = Map.of();

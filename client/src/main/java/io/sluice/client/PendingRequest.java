@@ -4,5 +4,5 @@ import io.sluice.protocol.frame.Failure;
 import io.sluice.protocol.frame.Frame;
 import java.util.function.Consumer;
 
-/** What to do with the answer to a request. Dropped, without being told, with its connection. */
+/** The callbacks for the response to a request, and for its refusal. Neither is called if the connection ends first. */
 record PendingRequest(Consumer<Frame> answered, Consumer<Failure> refused) {}

@@ -3,11 +3,12 @@ package io.sluice.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many messages a consumer may have unacked: what the application said, or what its handler needs.
+ * The number of unacked messages that a consumer requests. It is either fixed by the application, or adapts to the
+ * speed of the handler.
  *
- * <p>A consumer that was told no number starts low. It doubles the number whenever as many messages came within a tenth
- * of a second or within two round trips, since as many must have been acked. So a fast handler never waits for the
- * server, however far away or busy that is, and a slow one holds back no messages that other consumers could take.
+ * <p>An adaptive count starts low. It doubles whenever that many messages arrive within a tenth of a second or within
+ * two round trips, because as many must have been acked. So a fast handler never waits for the server, however distant
+ * or busy the server is. A slow handler does not buffer messages that other consumers could process.
  *
  * <p><em>Confined to:</em> the event loop.
  */
@@ -20,25 +21,25 @@ final class PrefetchCount {
     private int value;
     private int came;
     private long sinceNs;
-    /** The first ones come without any ack. */
+    /** Whether this is the first window of messages, which arrives without any ack and so shows nothing about speed. */
     private boolean first = true;
-    /** The ack whose round trip is being measured; 0: none. */
+    /** The number of the ack frame whose round trip is being measured, or 0. */
     private long timedFrame;
 
     private long timedNs;
     private long roundTripNs;
 
-    /** @param told 0: none */
-    PrefetchCount(int told) {
-        fixed = told > 0;
-        value = fixed ? told : LEAST;
+    /** @param configured the count that the application has set, or 0 for an adaptive count */
+    PrefetchCount(int configured) {
+        fixed = configured > 0;
+        value = fixed ? configured : LEAST;
     }
 
     int value() {
         return value;
     }
 
-    /** Answers whether the number grows with that. */
+    /** Counts received messages, and returns whether the prefetch has grown. */
     boolean received(int messages, long nowNs) {
         came += messages;
         if (fixed || value == MOST || came < value) {
@@ -54,16 +55,20 @@ final class PrefetchCount {
         return fast;
     }
 
-    /** Acks are sent. @param frame number of the last one */
+    /**
+     * Starts to measure a round trip, unless one is being measured.
+     *
+     * @param frame the number of the last ack frame that was just sent
+     */
     void acking(long frame, long nowNs) {
-        // Numbers begin again with a new subscription.
+        // Frame numbers restart with a new subscription.
         if (timedFrame == 0 || frame < timedFrame) {
             timedFrame = frame;
             timedNs = nowNs;
         }
     }
 
-    /** The server had applied the acks up to this one when it sent what came now. */
+    /** Ends the measurement if a delivery shows that the server has applied the measured ack frame. */
     void acked(long frame, long nowNs) {
         if (timedFrame != 0 && frame >= timedFrame) {
             timedFrame = 0;

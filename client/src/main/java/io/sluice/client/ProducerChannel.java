@@ -18,20 +18,22 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A publisher's connection to the server: opens the producer on each connection, sends batches, receives outcomes.
+ * The protocol side of a publisher. It opens the producer on each connection, sends batches, and receives outcomes.
  *
- * <p>After any loss it opens the producer again under its name and sends again what has no outcome. <em>Confined
- * to:</em> the event loop, except where a method says otherwise.
+ * <p>After it loses the connection or the handle, it reopens the producer under the same name, and resends the messages
+ * without an outcome. <em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class ProducerChannel implements Channel {
     private static final long MIN_REOPEN_MS = 50;
     private static final long MAX_REOPEN_MS = 500;
     private static final long HOME_PATIENCE_MS = 1_000;
 
-    /** So long a batch that is not full waits for earlier ones, whose partitions may be away. */
+    /**
+     * The longest time that a batch which is not full waits for earlier batches, whose partitions may be unavailable.
+     */
     private static final long GATHER_MS = 100;
 
-    /** The partitions of a queue together have at most so many windows. */
+    /** The producers of a queue's partitions together use at most this many times the publisher's window. */
     private static final int WINDOWS = 4;
 
     private final ClientSession session;
@@ -47,7 +49,7 @@ final class ProducerChannel implements Channel {
     private @Nullable Link link;
     private int handle = -1;
     private boolean opening;
-    /** Requests to open whose connection ended first. The server may still carry them out. */
+    /** The number of requests to open whose connection ended before the response. The server may still execute them. */
     private int lostOpens;
 
     private boolean begun;
@@ -55,12 +57,12 @@ final class ProducerChannel implements Channel {
     private boolean gathering;
     private boolean toldOfPartitions;
     private boolean ended;
-    /** Whether its group was deleted. The next message opens the producer again. */
+    /** Whether the group was deleted. The next message reopens the producer. */
     private boolean groupMissing;
-    /** Whether the sequences began anew since the producer was last open. */
+    /** Whether the sequence numbers have restarted since the producer was last open. */
     private boolean restarted;
 
-    /** Whether the tenant's limits, or this publisher's options, say so. */
+    /** Whether the tenant's limits or this publisher's options require that publishes over a rate are rejected. */
     private boolean rejectsOverRate;
 
     ProducerChannel(ClientSession session, String group, String producerName, PublisherOptions options) {
@@ -82,12 +84,12 @@ final class ProducerChannel implements Channel {
         this.runner = buffer.runner();
     }
 
-    /** Any thread: done when the producer was opened for the first time. */
+    /** Returns a future that completes when the producer has been opened for the first time. Any thread. */
     CompletableFuture<Void> opened() {
         return opened;
     }
 
-    /** Any thread: where the application's messages go. */
+    /** Returns the buffer to which the application's messages are added. Any thread. */
     PublishBuffer buffer() {
         return buffer;
     }
@@ -97,7 +99,11 @@ final class ProducerChannel implements Channel {
         return partitions;
     }
 
-    /** Any thread: a producer that takes messages at once. @param number makes its name new */
+    /**
+     * Opens the producer of one partition, which accepts messages at once. Any thread.
+     *
+     * @param number makes the producer's name unique
+     */
     ProducerChannel openPartition(int partition, int count, long number) {
         int share = (count + WINDOWS - 1) / WINDOWS;
         PublisherOptions own = options.withWindow(
@@ -113,7 +119,10 @@ final class ProducerChannel implements Channel {
         return channel;
     }
 
-    /** A generated name has used no sequences, so messages can be numbered before the server answers. */
+    /**
+     * Accepts messages before the server has responded. That is safe for a generated name, which has used no sequence
+     * numbers.
+     */
     private void beginEarly() {
         if (!begun) {
             begun = true;
@@ -122,13 +131,16 @@ final class ProducerChannel implements Channel {
         }
     }
 
-    /** A named producer has one line of sequences, and so keeps to the plain name. */
+    /**
+     * Updates the direct routes to partitions. A named producer has a single series of sequence numbers, so it always
+     * uses the queue's plain name.
+     */
     @Override
     public void partitionsChanged(GroupPartitions frame) {
         if (frame.group().equals(group) && options.producerName().isEmpty()) {
             toldOfPartitions = true;
             if (partitions.learn(frame.queues()) && !begun) {
-                // The shard of partition 0 may be away.
+                // Do not wait long for the home group, because the shard of partition 0 may be unavailable.
                 session.later(HOME_PATIENCE_MS, this::beginEarly);
             }
         }
@@ -184,13 +196,17 @@ final class ProducerChannel implements Channel {
         send();
     }
 
-    /** @param oldest first message without an outcome at the last look */
+    /**
+     * Reopens the producer if its oldest message has had no outcome for a whole outcome timeout.
+     *
+     * @param oldest the oldest sequence number without an outcome at the previous check
+     */
     private void watch(long oldest) {
         if (buffer.hasFailed()) {
             return;
         }
         long oldestNow = buffer.ask(Outbox::oldestSent);
-        // What waits for a rate would lose its turn.
+        // Do not reopen during a hold, because throttled messages would lose their position in the server's queue.
         if (oldestNow >= 0
                 && oldestNow == oldest
                 && handle >= 0
@@ -200,7 +216,7 @@ final class ProducerChannel implements Channel {
         session.later(options.outcomeTimeoutMs(), () -> watch(oldestNow));
     }
 
-    /** Answers what had to be given up. */
+    /** Aligns the outbox with the opened producer. Returns the callbacks of the messages that fail. */
     private List<DueCallbacks> resume(ProducerOpened frame) {
         if (!begun) {
             begun = true;
@@ -227,7 +243,7 @@ final class ProducerChannel implements Channel {
             return;
         }
         opening = false;
-        // The first time as long as its caller waits.
+        // The first open is retried only as long as its caller waits.
         if (refusal.code().retryable()) {
             session.later(Math.max(reopenBackoff.nextMs(), refusal.retryAfterMs()), () -> reopen(on));
         } else if (refusal.code() == ErrorCode.NOT_FOUND && begun) {
@@ -262,7 +278,10 @@ final class ProducerChannel implements Channel {
         }
     }
 
-    /** The messages of a partition's own producer would all wait for the same shard. */
+    /**
+     * Limits the wait of a batch that is not full. A partition's own producer needs no limit, because all its messages
+     * wait for the same shard.
+     */
     private void limitGathering() {
         long last = gathering || Partitions.numberIn(group) != Partitions.ALL ? 0 : buffer.ask(Outbox::gathersBehind);
         if (last > 0) {
@@ -304,7 +323,10 @@ final class ProducerChannel implements Channel {
         startOver(frame.retryAfterMs());
     }
 
-    /** For sequences that were not used up: opens the producer again, and ignores what comes for the old handle. */
+    /**
+     * Reopens the producer and resends its messages, after a rejection that did not use up their sequence numbers.
+     * Frames for the old handle are ignored.
+     */
     private void startOver(int waitMs) {
         Link on = link;
         if (on != null) {
@@ -346,7 +368,7 @@ final class ProducerChannel implements Channel {
         send();
     }
 
-    // The end
+    // Closing
 
     void closed(ProducerClosed frame) {
         if (frame.code().retryable() || isOwnDoing(frame.code())) {
@@ -360,7 +382,10 @@ final class ProducerChannel implements Channel {
         }
     }
 
-    /** Whether it was not another publisher that took the name, but a request of ours that was carried out late. */
+    /**
+     * Returns whether this producer was fenced by one of its own requests to open, which the server executed late, and
+     * not by another publisher.
+     */
     private boolean isOwnDoing(ErrorCode code) {
         boolean own = code == ErrorCode.ALREADY_EXISTS && lostOpens > 0;
         lostOpens -= own ? 1 : 0;
@@ -386,7 +411,7 @@ final class ProducerChannel implements Channel {
         end(reason.code(), String.valueOf(reason.getMessage()));
     }
 
-    /** Stops this publisher: what has no outcome fails. */
+    /** Closes the producer, and fails all messages without an outcome. */
     void end(ErrorCode code, String message) {
         if (link != null && handle >= 0) {
             link.send(closeOf(handle));
@@ -399,7 +424,7 @@ final class ProducerChannel implements Channel {
         opened.completeExceptionally(new SluiceException(code, message));
     }
 
-    /** A generated name is never opened again. */
+    /** Returns the frame that closes the producer. The close is final for a generated name, which is never reopened. */
     private CloseProducer closeOf(int ofHandle) {
         return new CloseProducer(ofHandle, options.producerName().isEmpty());
     }

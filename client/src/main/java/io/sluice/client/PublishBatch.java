@@ -12,18 +12,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of contiguous sequences in wire form: what one PUBLISH carries, and what is kept until each has an outcome.
+ * The encoded messages of one PUBLISH frame, which have consecutive sequence numbers. The batch is kept until each
+ * message has an outcome.
  *
- * <p><em>Confined to:</em> the publisher's lock while it is filled; unchanged afterwards.
+ * <p><em>Confined to:</em> the publisher's lock while the batch is filled. It does not change afterwards.
  */
 final class PublishBatch {
     private final long firstSequence;
     private final ByteBuf body;
     private final List<Publish.Section> sections;
-    /** Of messages that are acked with these; null where these may be sent in parts. */
+    /** The receipts that an atomic batch acks. Null if the batch is not atomic, and so may be split. */
     private final @Nullable List<byte[]> receipts;
 
-    /** Acked with it, if it is a {@link Publish#TRANSACTION}; else null. */
+    /** The deliveries that the batch acks if it is a {@link Publish#TRANSACTION}, or else null. */
     private @Nullable List<DeliveryBatch> deliveries;
 
     private int count;
@@ -33,7 +34,7 @@ final class PublishBatch {
         this(firstSequence, Unpooled.buffer(expectedBytes), new ArrayList<>(), 0, null);
     }
 
-    /** Stored together or not at all, and acks these receipts with it. */
+    /** Creates an atomic batch, whose messages and acks take effect together or not at all. */
     PublishBatch(
             long firstSequence, int expectedBytes, List<byte[]> receipts, @Nullable List<DeliveryBatch> deliveries) {
         this(firstSequence, Unpooled.buffer(expectedBytes), new ArrayList<>(), 0, receipts);
@@ -65,7 +66,7 @@ final class PublishBatch {
         return firstSequence + count() - 1;
     }
 
-    /** Sequences that it uses. */
+    /** Returns how many sequence numbers the batch uses. A transaction uses one. */
     int count() {
         return deliveries == null ? count : 1;
     }
@@ -74,7 +75,7 @@ final class PublishBatch {
         return body.readableBytes();
     }
 
-    /** What it uses of the publish credit. */
+    /** Returns how much publish credit the batch uses. */
     long cost() {
         return PublishCredit.cost(bytes(), Math.max(1, count));
     }
@@ -137,7 +138,7 @@ final class PublishBatch {
         return new Publish(handle, all, firstSequence, List.copyOf(sections), acks, body.nioBuffer());
     }
 
-    /** How many messages from the first on cost at most {@code credit} together. */
+    /** Returns how many messages from the start of the batch fit into the credit. */
     int countWithin(long credit) {
         int at = body.readerIndex();
         long cost = 0;
@@ -152,7 +153,7 @@ final class PublishBatch {
         return count;
     }
 
-    /** The messages {@code first … last} alone; they share the bytes. */
+    /** Returns a batch of the messages {@code first … last}, which shares its bytes with this batch. */
     PublishBatch slice(long first, long last) {
         int from = offsetOf(first);
         int at = from;
@@ -173,7 +174,7 @@ final class PublishBatch {
         return new PublishBatch(first, body.slice(from, at - from), parts, (int) (last - first + 1), null);
     }
 
-    /** The wire form of one message. */
+    /** Returns the encoded bytes of one message. */
     ByteBuf message(long sequence) {
         int at = offsetOf(sequence);
         return body.slice(at, 4 + body.getInt(at));

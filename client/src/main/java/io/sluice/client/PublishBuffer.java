@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a publisher took from the application, on any thread, until its outcome is told. Who publishes waits here for
- * room.
+ * Makes a producer's {@link Outbox} safe for any thread. It accepts the application's messages, blocks publishing
+ * threads while the window is full, and lets callers wait for outcomes.
  *
- * <p><em>Invariants:</em> the outbox is used under the lock only. The buffers of a publisher's partitions share its
- * lock and its line of callbacks. Safe for any thread.
+ * <p><em>Invariants:</em> the outbox is used only under the lock. The buffers of a publisher's partitions share the
+ * lock and the callback runner of its <em>home</em> buffer, which takes the messages for plain queue names.
  */
 final class PublishBuffer {
     private static final long STALLED_NS = 1_000_000_000L;
@@ -34,19 +34,19 @@ final class PublishBuffer {
     private final List<PublishBuffer> partitions = new ArrayList<>(0);
     private boolean followsPartitions;
 
-    /** Whether the publisher's close has begun. Only that of the plain name is set. */
+    /** Whether the publisher's close has begun. It is set only in the home buffer. */
     private boolean closing;
 
-    /** Since when a partition has had messages under way without an outcome; 0 while it has none. */
+    /** Since when a partition has had pending messages without any outcome, or 0 while none is pending. */
     private volatile long busySinceNs;
 
-    /** When a message last got its outcome, by the clock of {@link WaitTimer}. Only that of the plain name is set. */
+    /** When a message last got its outcome, by the clock of {@link WaitTimer}. It is set only in the home buffer. */
     private volatile long outcomeMs = Long.MIN_VALUE;
 
     private boolean sendScheduled;
     private volatile @Nullable PublishRejectedException failure;
 
-    /** Marks a message that was taken after the close had begun. */
+    /** Marks a message that was accepted after the close had begun. */
     private record Late(PublishCallback callback) implements PublishCallback {
         @Override
         public void onOutcome(long sequence, @Nullable PublishRejectedException rejection) {
@@ -55,8 +55,8 @@ final class PublishBuffer {
     }
 
     /**
-     * @param send run on the event loop when there is something to send
-     * @param plain the buffer of the plain name, if this one is for a partition
+     * @param send is run on the event loop when a batch is ready to be sent
+     * @param plain the home buffer if this buffer is for a partition, or else null
      */
     PublishBuffer(ClientSession session, PublisherOptions options, Runnable send, @Nullable PublishBuffer plain) {
         this.session = session;
@@ -77,20 +77,23 @@ final class PublishBuffer {
         }
     }
 
-    /** Answers null when the message was taken: then its callback will be called. */
+    /**
+     * Adds a message. Returns null if it was accepted, and its callback will be called. Otherwise returns the
+     * rejection.
+     */
     @Nullable
     PublishRejectedException append(
             String queue, Message message, int bodyCrc, int messageBytes, PublishCallback callback) {
         return append(1, messageBytes, now -> now.append(queue, message, bodyCrc, messageBytes, marked(callback, 1)));
     }
 
-    /** The same for a message in wire form. */
+    /** Adds a message that is already encoded, and returns null or the rejection. */
     @Nullable
     PublishRejectedException appendEncoded(String queue, ByteBuf message, PublishCallback callback) {
         return append(1, message.readableBytes(), now -> now.appendEncoded(queue, message, marked(callback, 1)));
     }
 
-    /** The same for messages that are stored together or not at all. */
+    /** Adds a transaction, and returns null or the rejection. */
     @Nullable
     PublishRejectedException append(Transaction.Content content, PublishCallback callback) {
         return append(content.count(), content.bytes(), now -> now.append(content, marked(callback, content.count())));
@@ -101,7 +104,9 @@ final class PublishBuffer {
         return home.closing ? new Late(numbered) : numbered;
     }
 
-    /** Each partition has its own sequences, but the application sees one count of all messages. */
+    /**
+     * Wraps a callback so that it reports one count over all partitions, each of which has its own sequence numbers.
+     */
     private PublishCallback numbered(PublishCallback callback, int count) {
         if (home.partitions.isEmpty()) {
             return callback;
@@ -118,7 +123,7 @@ final class PublishBuffer {
         return sinceNs != 0 && System.nanoTime() - sinceNs > STALLED_NS;
     }
 
-    /** Sends nothing until the messages of the partitions have their outcomes. */
+    /** Makes this buffer send nothing until the partitions' pending messages have their outcomes. */
     void followPartitions() {
         change(any -> followsPartitions = true);
     }
@@ -169,7 +174,10 @@ final class PublishBuffer {
         return failure;
     }
 
-    /** Waits for all outcomes and callbacks; false after the timeout. Not for the event loop, which brings outcomes. */
+    /**
+     * Waits for all outcomes and their callbacks, and returns false after the timeout. It does not wait on the event
+     * loop, which delivers the outcomes.
+     */
     boolean awaitOutcomes(long timeoutMs) throws InterruptedException {
         long leftNs = session.isLoop() ? 0 : TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         lock.lock();
@@ -184,8 +192,9 @@ final class PublishBuffer {
     }
 
     /**
-     * Waits for the messages taken so far, as long as they get outcomes or are held back. Later ones get only the rest
-     * of one timeout from now, so that endless publishing does not keep the caller. Not for the event loop.
+     * Waits for the messages that were accepted so far, as long as outcomes keep arriving or the server delays the
+     * client. Later messages get only the rest of one timeout from now, so that endless publishing cannot block the
+     * caller. Must not be called on the event loop.
      */
     void awaitClose(long timeoutMs) throws InterruptedException {
         change(any -> closing = true);
@@ -214,19 +223,19 @@ final class PublishBuffer {
         } while (stepMs > 0 && !awaitOutcomes(stepMs));
     }
 
-    /** The messages from before the close that have no outcome. */
+    /** Counts the messages that were accepted before the close, and have no outcome yet. */
     private int countOwed() {
         return ask(any -> Stream.concat(Stream.of(this), partitions.stream())
                 .mapToInt(each -> each.outbox.countPending(callback -> !(callback instanceof Late)))
                 .sum());
     }
 
-    /** A wait that begins again with each outcome, for a caller that publishes nothing more. */
+    /** Starts a timeout that restarts with each outcome, for a caller that publishes no further message. */
     WaitTimer.Wait beginWait(long timeoutMs) {
         return session.patience().begin(timeoutMs, WaitTimer.Awaited.RESPONSE, () -> outcomeMs);
     }
 
-    /** Gives up what was never sent, so surely not stored; takes no further messages. */
+    /** Fails the messages that were never sent, and so are certainly not stored. Rejects further messages. */
     void cancelUnsent() {
         var cancelled = new PublishRejectedException(ErrorCode.THROTTLED, "cancelled while it waited to be sent", 0);
         DueCallbacks outcomes = new DueCallbacks(cancelled);
@@ -237,12 +246,12 @@ final class PublishBuffer {
         runner.tell(outcomes);
     }
 
-    /** Whether it takes no further messages. */
+    /** Returns whether the buffer rejects further messages. */
     boolean hasFailed() {
         return failure != null;
     }
 
-    /** Takes no further messages and gives up all that have no outcome. */
+    /** Rejects further messages, and returns the callbacks with which all pending messages fail. */
     List<DueCallbacks> fail(ErrorCode code, String message) {
         return update(now -> {
             failure = failure == null ? new PublishRejectedException(code, message, 0) : failure;
@@ -250,12 +259,16 @@ final class PublishBuffer {
         });
     }
 
-    /** Outside the lock. */
+    /** Returns the runner of the callbacks, which must be run outside the lock. */
     CallbackRunner runner() {
         return runner;
     }
 
-    /** The next batch to send, or null. @param open whether one can be sent */
+    /**
+     * Returns the next batch to send, or null.
+     *
+     * @param open whether the producer is open, so that a batch can be sent
+     */
     @Nullable
     PublishBatch next(boolean open) {
         return ask(now -> {
@@ -265,7 +278,7 @@ final class PublishBuffer {
         });
     }
 
-    /** Changes the outbox; who waits for room looks again. */
+    /** Changes the outbox under the lock, and wakes the threads that wait for capacity or outcomes. */
     void change(Consumer<Outbox> change) {
         var unused = update(now -> {
             change.accept(now);
@@ -273,7 +286,7 @@ final class PublishBuffer {
         });
     }
 
-    /** As {@link #change}, with an answer. */
+    /** As {@link #change}, and returns the function's result. */
     <T> T update(Function<Outbox, T> change) {
         lock.lock();
         try {
@@ -296,7 +309,7 @@ final class PublishBuffer {
         }
     }
 
-    /** For what makes no room. */
+    /** Runs a function on the outbox under the lock, without waking any thread. The function must not free capacity. */
     <T extends @Nullable Object> T ask(Function<Outbox, T> question) {
         lock.lock();
         try {

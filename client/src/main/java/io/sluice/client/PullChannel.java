@@ -15,17 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pull receives of a client over its connections: what has no answer when one is lost is asked again over the next.
+ * Sends a client's pull receives, and repeats those without a response after a reconnect.
  *
- * <p>A lease begins at the server, at some time after the request. So an answer that took longer than the lease may
- * hold messages that others have by now. It is released, and a request waits for three quarters of a lease at most.
+ * <p>A lease begins on the server, at some time after the request. So a response that took longer than the lease may
+ * contain messages that other clients have by now. Such messages are released. To make that rare, one request waits for
+ * at most three quarters of a lease.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class PullChannel implements Channel {
     private static final int RETRY_MS = 50;
     private static final int WATCH_MS = 250;
-    /** No answer is late before this time. With a very short lease, all of them would be. */
+    /** No response counts as late before this time. Otherwise all responses would, with a very short lease. */
     private static final int LEAST_ANSWER_MS = 2_000;
 
     private final ClientSession session;
@@ -36,12 +37,12 @@ final class PullChannel implements Channel {
     private @Nullable SluiceException end;
     private boolean watching;
 
-    /** A receive without an answer. */
+    /** A receive that has no result yet. It may take several requests. */
     private static final class Asked {
         final Receive wish;
         final long untilNs;
         final CompletableFuture<List<ReceivedMessage>> answer = new CompletableFuture<>();
-        /** Of the request that is under way, 0 if none is. */
+        /** The id of the request in flight, or 0 if there is none. */
         int requestId;
 
         long sentNs;
@@ -79,7 +80,7 @@ final class PullChannel implements Channel {
         return session.isLoop();
     }
 
-    /** Any thread. */
+    /** Starts a pull receive. Any thread. */
     CompletableFuture<List<ReceivedMessage>> receive(
             String queue, SubscriptionSpec subscription, int maxMessages, long waitMs, int leaseMs) {
         Receive wish =
@@ -137,7 +138,7 @@ final class PullChannel implements Channel {
             release(frame);
             refused(one, new Failure(0, ErrorCode.UNAVAILABLE, "the answer took longer than the lease lasts; retry"));
         } else if (frame.items().isEmpty() && one.leftMs() > 0) {
-            // The server waits for a shorter time.
+            // One request waits for less time than the application allows, so send another.
             send(one);
         } else {
             asked.remove(one);
@@ -179,7 +180,7 @@ final class PullChannel implements Channel {
         watch();
     }
 
-    /** Without a connection nobody else says that a wait is over. */
+    /** Times out receives while there is no connection, because no server can end their waits. */
     private void watch() {
         if (!watching && link == null && !asked.isEmpty()) {
             watching = true;

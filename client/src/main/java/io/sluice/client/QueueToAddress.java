@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of a queue to an address of the event bus as requests, and settles them by the replies.
+ * Sends the messages of a queue to an event bus address as requests, and settles them by the replies. While the address
+ * has no handler, it stops consuming, and retries with one message after a back-off.
  *
  * <p><em>Confined to:</em> the context that opened it.
  */
@@ -29,7 +30,9 @@ final class QueueToAddress {
     private static final long MAX_RETRY_MS = 80;
     private static final long MIN_REST_MS = 100;
     private static final long MAX_REST_MS = 5_000;
-    /** How long other consumers have to take a request, before its sender hears of the missing handler. */
+    /**
+     * How long other consumers have to take a request, before its sender is sent the failure of the missing handler.
+     */
     private static final long NO_HANDLER_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final CallerContext owner;
@@ -41,7 +44,10 @@ final class QueueToAddress {
     private final JitteredBackoff rests = new JitteredBackoff(MIN_REST_MS, MAX_REST_MS, Math::random);
     private State state = State.FLOWING;
     private int requestCount;
-    /** The reply address of the message that the last try met. Each try meets the same, until another takes it. */
+    /**
+     * The reply address of the message in the last retry. Each retry gets the same message, until another consumer
+     * takes it.
+     */
     private @Nullable String unserved;
 
     private long unservedSinceNs;
@@ -65,7 +71,7 @@ final class QueueToAddress {
         this.handle = new DurableAddress(owner, consumer.closer());
     }
 
-    /** Any thread. */
+    /** Starts to forward messages. Any thread. */
     DurableAddress start() {
         consumer.exceptionHandler(handle::report).process(options.concurrency(), message -> {
             Promise<Void> settled = Promise.promise();
@@ -118,11 +124,14 @@ final class QueueToAddress {
         delivery.setHeaders(headers);
         Object body = message.body();
         EventBus bus = owner.context().owner().eventBus();
-        // From the client's event loop: undeploying drops the replies to a verticle's own requests.
+        // Send from the client's event loop, because undeploying drops the replies to a verticle's own requests.
         return owner.call(() -> loop.duplicate().submit(() -> bus.request(address, body, delivery)));
     }
 
-    /** A verticle may be just about to register. After that moment, the queue's time for an ack must not run out. */
+    /**
+     * Handles a missing handler. It first retries briefly, because a verticle may be about to register. Then it
+     * releases the message, so that the queue's ack timeout does not expire.
+     */
     private void noHandler(VertxDelivery message, ReplyException failure, long retryMs, Promise<Void> settled) {
         if (state == State.FLOWING && retryMs <= MAX_RETRY_MS) {
             later(retryMs, () -> send(message, 2 * retryMs, settled));
@@ -139,13 +148,17 @@ final class QueueToAddress {
         } else {
             state = State.RESTING;
             consumer.limit(0);
-            // Once the server has applied it, no earlier delivery is on its way that could overtake the message.
+            // Once the server has applied the release, no earlier delivery is in transit that could overtake the
+            // message.
             message.release().onComplete(applied -> rest());
         }
         settled.complete();
     }
 
-    /** The delivery count cannot tell whether another consumer has a handler, since each try raises it. */
+    /**
+     * Fails a request that has kept coming back for some seconds. The delivery count cannot show whether another
+     * consumer has a handler, because each retry raises it.
+     */
     private void failIfNobodyTakes(VertxDelivery message, ReplyException failure) {
         String sender = message.headers().get(Interchange.REPLY_TO);
         if (!Objects.equals(sender, unserved)) {
@@ -166,7 +179,7 @@ final class QueueToAddress {
         later(rests.nextMs(), this::tryAgain);
     }
 
-    /** Any thread. */
+    /** Reports that an exclusive consumer has taken over the subscription. Any thread. */
     private void placeTaken(SluiceException reason) {
         LOG.warn("The address {} gets no messages, since {}", address, reason.reason());
         handle.inform(reason);
@@ -177,15 +190,16 @@ final class QueueToAddress {
         consumer.limit(1);
     }
 
-    /** Not a timer of the verticle, which undeploying would cancel. */
+    /** Runs a task after a delay. It does not use a timer of the verticle, because undeploying would cancel that. */
     private void later(long delayMs, Runnable task) {
         CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, owner::run)
                 .execute(task);
     }
 
-    /** A reply that cannot be passed on, for its type or its size, reaches the sender as a failure. */
+    /** Forwards the handler's reply to the sender. If its type or size prevents that, the sender gets a failure. */
     private void answer(VertxDelivery message, io.vertx.core.eventbus.Message<Object> reply) {
-        // For other senders an empty reply is only an ack, and they may wait for the answer of another subscription.
+        // Unless the sender has asked for the outcome, an empty reply is only an ack. The sender may be waiting for the
+        // reply of another subscription.
         if (reply.body() == null && !Interchange.wantsOutcome(message.headers())) {
             return;
         }
@@ -193,7 +207,7 @@ final class QueueToAddress {
             try {
                 reply(message, () -> VertxBodies.encodeReply(reply.body(), reply.headers()));
             } catch (IllegalArgumentException | SluiceException withHeaders) {
-                // The body alone may fit the bounds of a message.
+                // The body alone may be within the limits of a message.
                 reply(message, () -> VertxBodies.encode(reply.body()));
             }
         } catch (RuntimeException refused) {
@@ -202,9 +216,9 @@ final class QueueToAddress {
         }
     }
 
-    /** A sender that has not asked for the outcome would take a failure for the answer. */
+    /** Sends a failure to a sender that has asked for the outcome. Another sender would mistake it for the reply. */
     private void fail(VertxDelivery message, Throwable failure) {
-        // While it closes, the message returns without a failure, and another consumer may answer it.
+        // During a close, the message is released without a failure, and another consumer may reply to it.
         if (!consumer.isStopped() && Interchange.wantsOutcome(message.headers())) {
             try {
                 reply(message, () -> VertxFailures.encode(failure));
@@ -214,7 +228,7 @@ final class QueueToAddress {
         }
     }
 
-    /** Does nothing unless the message is a request. */
+    /** Sends a reply to the message's sender. Does nothing unless the message is a request. */
     private void reply(VertxDelivery message, Supplier<Message> reply) {
         Map<String, String> asked = message.headers();
         String sender = asked.get(Interchange.REPLY_TO);
@@ -224,7 +238,7 @@ final class QueueToAddress {
         String id = asked.get(Interchange.CORRELATION_ID);
         boolean wantsOutcome = Interchange.wantsOutcome(asked);
         ReplyChannel replies = message.delivery().replies();
-        // Only the server knows the tenant's limit, which can be below that of a frame.
+        // The server may still refuse the reply, because the tenant's size limit can be below that of a frame.
         replies.reply(sender, correlated(reply.get(), id), refusal -> {
             handle.report(refusal);
             if (wantsOutcome) {

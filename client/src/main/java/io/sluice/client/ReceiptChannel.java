@@ -15,15 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client settles by receipt. Decisions that gather in a turn of the event loop go together; those without an
- * answer are sent again over the next connection.
+ * Sends the settlements of pulled messages, by their receipts. Settlements from one pass of the event loop are sent
+ * together, and those without a response are resent on the next connection. It also renews the leases of the messages
+ * that a pending transaction acks.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class ReceiptChannel implements Channel {
     private static final int RETRY_MS = 50;
 
-    /** Most transactions have their outcome sooner, and cost nothing. */
+    /** The delay of the first renewal. Most transactions have their outcome sooner, and need none. */
     private static final int FIRST_KEEP_MS = 100;
 
     private static final int RENEW_MS = 3_000;
@@ -32,7 +33,7 @@ final class ReceiptChannel implements Channel {
     private final ClientSession session;
     private final Set<Batch> open = new LinkedHashSet<>();
     private final List<CompletableFuture<Void>> awaitingEnd = new ArrayList<>();
-    /** Transactions that were committed since the last look. */
+    /** The committed transactions that wait for their first renewal. */
     private final List<Commit> commits = new ArrayList<>();
 
     private List<Decision> gathered = new ArrayList<>();
@@ -47,7 +48,7 @@ final class ReceiptChannel implements Channel {
 
     private record Commit(List<byte[]> receipts, CompletableFuture<?> outcome, long untilMs) {}
 
-    /** Equal decisions in one frame. */
+    /** Settlements with the same action and delay, which are sent in one frame. */
     private static final class Batch {
         final List<Decision> decisions = new ArrayList<>();
         boolean underWay;
@@ -62,7 +63,7 @@ final class ReceiptChannel implements Channel {
         this.session = session;
     }
 
-    /** Any thread. */
+    /** Settles a message, and returns a future of the server's result. Any thread. */
     CompletableFuture<State> settle(byte[] receipt, Action action, long delayMs) {
         Decision decision = new Decision(receipt, action, delayMs, new CompletableFuture<>());
         session.onLoop(() -> gather(decision));
@@ -72,12 +73,12 @@ final class ReceiptChannel implements Channel {
         return decision.outcome;
     }
 
-    /** The client returns a message that the application does not see; nobody waits for the outcome. */
+    /** Requeues a message that the application does not see, without waiting for the outcome. */
     void giveBack(byte[] receipt, Action action) {
         var unused = settle(receipt, action, Nack.QUEUE_BACKOFF);
     }
 
-    /** Any thread: keeps the leases of what a transaction acks until its outcome, for an hour at most. */
+    /** Renews the leases of a transaction's receipts until it has an outcome, for at most an hour. Any thread. */
     void keepUntil(List<byte[]> receipts, CompletableFuture<?> outcome) {
         if (!receipts.isEmpty()) {
             session.onLoop(() -> {
@@ -106,7 +107,7 @@ final class ReceiptChannel implements Channel {
                 link != null && session.has(Features.HOLDS) && from < receipts.size();
                 from += SettleReceipts.MAX_RECEIPTS) {
             List<byte[]> part = receipts.subList(from, Math.min(receipts.size(), from + SettleReceipts.MAX_RECEIPTS));
-            // The next renewal makes up for a refusal.
+            // A refusal is ignored, because the next renewal makes up for it.
             session.request(
                     link,
                     new PendingRequest(kept -> {}, refusal -> {}),
@@ -115,7 +116,7 @@ final class ReceiptChannel implements Channel {
         session.later(RENEW_MS, () -> keep(waiting));
     }
 
-    /** Any thread: done when every decision has an answer. */
+    /** Returns a future that completes when every settlement has a response. Any thread. */
     CompletableFuture<Void> settled() {
         CompletableFuture<Void> all = new CompletableFuture<>();
         session.onLoop(() -> {

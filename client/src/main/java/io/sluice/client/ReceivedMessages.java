@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads pulled messages; returns those that are damaged as failed. <em>Confined to:</em> the event loop. */
+/** Decodes pulled messages, and nacks those that are damaged. <em>Confined to:</em> the event loop. */
 final class ReceivedMessages {
     private final ClientSession session;
     private final ReceiptChannel receipts;

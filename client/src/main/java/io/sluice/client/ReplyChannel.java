@@ -22,21 +22,22 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a client that wait for replies, and the replies that it sends.
+ * Implements request and reply for a client. It opens the client's reply address, collects the replies to its requests,
+ * and sends its own replies.
  *
- * <p>An address ends with its connection, so requests that were published fail then. The others wait for the next one.
- * <em>Confined to:</em> the event loop, except where a method says otherwise.
+ * <p>A reply address ends with its connection, so the requests that were already published then fail. The other
+ * requests wait for the next connection. <em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class ReplyChannel implements Channel {
     static final int MOST_REPLIES = 10_000;
     private static final int MOST_REQUESTS = 65_536;
     private static final long MOST_TIMEOUT_MS = 86_400_000;
 
-    /** No pending request has this number, so the refusal of a reply goes to the client's listener. */
+    /** A request id that no pending request has, so that the refusal of a reply goes to the client's listener. */
     private static final int UNTRACKED = Integer.MAX_VALUE;
 
     private static final int MAX_WATCHED = 1_024;
-    /** So many numbers below {@link #UNTRACKED} are used in turn. */
+    /** The number of request ids below {@link #UNTRACKED} that watched replies use in rotation. */
     private static final int WATCHED_IDS = 1 << 20;
 
     private final ClientSession session;
@@ -50,7 +51,10 @@ final class ReplyChannel implements Channel {
     private long lastNumber;
     private long watchCount;
 
-    /** Must not hold on to a message's body, since it is kept long after its reply. */
+    /**
+     * Is called if the server refuses a reply as too large. It must not refer to a message's body, because it is kept
+     * long after its reply.
+     */
     interface OversizeHandler {
         void refused(SluiceException refusal);
     }
@@ -61,7 +65,7 @@ final class ReplyChannel implements Channel {
         final BiConsumer<String, PublishCallback> publish;
         final int wantedCount;
         final long timeoutMs;
-        /** Whether its timeout begins when it is stored. */
+        /** Whether the timeout for the replies begins only when the request is stored. */
         final boolean patient;
 
         Runnable cancelTimeout = () -> {};
@@ -79,10 +83,10 @@ final class ReplyChannel implements Channel {
     }
 
     /**
-     * Any thread.
+     * Sends a request, and returns a future of up to {@code count} replies. Any thread.
      *
      * @param patient see {@link Publisher#requestPatiently}
-     * @param publish publishes the request with the given address
+     * @param publish publishes the request with the given reply address
      */
     CompletableFuture<List<ReplyMessage>> ask(
             int count, long timeoutMs, boolean patient, BiConsumer<String, PublishCallback> publish) {
@@ -181,7 +185,7 @@ final class ReplyChannel implements Channel {
         });
     }
 
-    /** Late replies are dropped. */
+    /** Adds a reply to its request. A late reply is dropped. */
     void replied(Replied frame) {
         Question question = questions.get(frame.number());
         if (question == null) {
@@ -230,12 +234,16 @@ final class ReplyChannel implements Channel {
         List.copyOf(questions.keySet()).forEach(number -> finish(number, reason));
     }
 
-    /** Any thread. */
+    /** Sends a reply to an address. Any thread. */
     void reply(@Nullable String to, Message message) {
         reply(to, message, null);
     }
 
-    /** Any thread. @param tooLarge is told on the event loop if the tenant's limit refuses the reply */
+    /**
+     * Sends a reply to an address. Any thread.
+     *
+     * @param tooLarge is called on the event loop if the reply exceeds the tenant's size limit
+     */
     void reply(@Nullable String to, Message message, @Nullable OversizeHandler tooLarge) {
         if (to == null || to.length() > SendReply.MAX_ADDRESS_CHARS) {
             throw new IllegalArgumentException("the message is no request: it has no address in its header reply-to");
@@ -264,7 +272,7 @@ final class ReplyChannel implements Channel {
         });
     }
 
-    /** The server confirms no reply, so only the latest ones are remembered. */
+    /** Stores a handler under a new request id. Only the latest ones are kept, because the server confirms no reply. */
     private int watch(OversizeHandler tooLarge) {
         int id = UNTRACKED - 1 - (int) (watchCount++ % WATCHED_IDS);
         watched.put(id, tooLarge);

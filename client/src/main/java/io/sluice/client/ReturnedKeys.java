@@ -7,23 +7,29 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * What a consumer must not begin with in a queue with order by key: a message that it gives back takes with it what it
- * holds behind it of the same key, also what is still on its way. That comes again later.
+ * Detects stale deliveries in a queue with order by key. When a consumer requeues a message, the server also requeues
+ * that consumer's later messages with the same message key, including those in transit. A handler must not start those
+ * messages, because they will be redelivered.
  *
- * <p>A delivery says which of the consumer's decisions were applied when the server gave it out. So it went back
- * exactly if its key was returned after that. Safe for any thread.
+ * <p>Each delivery states which of the consumer's settlement frames the server had applied when it dispatched the
+ * message. So a delivery is stale exactly if its key was requeued by a later frame. Safe for any thread.
  */
 final class ReturnedKeys {
     private final Map<String, Returned> keys = new HashMap<>();
-    /** Read without the lock for each message; most consumers never give one back. */
+    /** Each message reads this without the lock, because most consumers never requeue a message. */
     private volatile boolean empty = true;
 
-    /** @param open returns that the server has not applied yet @param frame number of the last one that it has */
+    /**
+     * The requeues of one message key.
+     *
+     * @param frame the number of the last frame with such a requeue that the server has applied
+     * @param open the number of requeues that the server has not applied yet
+     */
     private record Returned(long generation, long frame, int open) {}
 
     /**
-     * Answers what has to be told the number of the frame that returned them, when the server has applied it; 0 if none
-     * did.
+     * Records that the keys of these messages are being requeued. Returns a callback for the number of the frame that
+     * requeues them, once the server has applied it. The callback receives 0 if no frame was needed.
      */
     LongConsumer returned(Iterable<Delivery> deliveries) {
         Set<String> returned = new HashSet<>();
@@ -57,7 +63,7 @@ final class ReturnedKeys {
         }
     }
 
-    /** Whether the message, which no handler has begun with, went back with one before it. */
+    /** Returns whether a message that no handler has started was requeued with an earlier message of its key. */
     boolean include(Delivery delivery) {
         return !empty && find(delivery);
     }
@@ -69,7 +75,7 @@ final class ReturnedKeys {
                 && (returned.open() > 0 || delivery.settledFrames() < returned.frame());
     }
 
-    /** All messages up to the end of this run were looked at. */
+    /** Removes the keys that no later delivery can match, once all messages up to the end of this run are checked. */
     void passed(DeliveredRun run) {
         if (!empty) {
             forget(run.generation(), run.settledFrames());

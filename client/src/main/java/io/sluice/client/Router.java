@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the receiver of a frame by its handle; frames for handles that are gone are dropped. <em>Confined to:</em> the
- * client's event loop.
+ * Routes each frame to the producer or consumer with its handle. Frames for unknown handles are dropped. <em>Confined
+ * to:</em> the client's event loop.
  */
 final class Router {
     private final Map<Integer, ProducerChannel> producers = new HashMap<>();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** How the client looks up the names of nodes, which may return under another address at any time. */
+/** The DNS options with which the client resolves the names of nodes, whose addresses may change at any time. */
 final class SeedLookup {
     private static final int CACHE_SECONDS = 2;
     private static final Pattern SEARCH = Pattern.compile("(?m)^(?:search|domain)[ \\t]+([^#;\\s][^#;\\n]*)");
@@ -25,7 +25,10 @@ final class SeedLookup {
         }
     }
 
-    /** By default Vert.x keeps an answer for its whole TTL, reads the hosts file once, and ignores {@code ndots}. */
+    /**
+     * Overrides Vert.x's defaults, which cache an address for its whole TTL, read the hosts file once, and ignore
+     * {@code ndots}.
+     */
     static AddressResolverOptions options(String resolvConf) {
         AddressResolverOptions options = new AddressResolverOptions()
                 .setCacheMaxTimeToLive(CACHE_SECONDS)

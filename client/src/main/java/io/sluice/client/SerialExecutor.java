@@ -6,15 +6,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one after the other, in order, on threads of another executor; a task that throws is reported and the next
- * one runs. Safe for any thread.
+ * Runs tasks one after the other, in order, on the threads of another executor. If a task throws, the exception is
+ * reported and the next task runs. Safe for any thread.
  */
 final class SerialExecutor implements Executor {
     private final Executor threads;
     private final Consumer<Throwable> errors;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private boolean running;
-    /** That runs a task now. */
+    /** The thread that is running this executor's tasks, or null. */
     private volatile @Nullable Thread runner;
 
     SerialExecutor(Executor threads, Consumer<Throwable> errors) {
@@ -34,7 +34,7 @@ final class SerialExecutor implements Executor {
         threads.execute(this::drain);
     }
 
-    /** Whether the caller is a task of this executor. */
+    /** Returns whether the caller is a task of this executor. */
     boolean isCurrent() {
         return runner == Thread.currentThread();
     }

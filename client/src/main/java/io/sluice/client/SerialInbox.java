@@ -8,8 +8,8 @@ import java.util.concurrent.Executor;
 /**
  * The inbox of a consumer whose handler runs on a serial executor.
  *
- * <p><em>Invariants:</em> a run stays here until the handler is through with all of its messages. While the consumer
- * has a connection, the executor has at least one task for each run.
+ * <p><em>Invariants:</em> a run stays here until the handler has finished all its messages. While the consumer has a
+ * connection, the executor has at least one task for each run.
  */
 final class SerialInbox implements Inbox {
     private final Consumer consumer;

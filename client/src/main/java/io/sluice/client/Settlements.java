@@ -16,10 +16,11 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a consumer's application decided about its tags: gathered into ranges, framed once a turn, and kept until the
- * server reports it applied, because a frame may be lost with its connection.
+ * Buffers a consumer's acks, nacks and releases, and turns them into frames of tag ranges. Each frame is kept until the
+ * server reports it as applied, because a frame may be lost with its connection.
  *
- * <p>A server that reports nothing is trusted after {@link #MAX_KEPT} frames. Safe for any thread.
+ * <p>Tags belong to a <em>generation</em>, which increases whenever the consumer subscribes again. If the server
+ * reports nothing, a frame counts as applied after {@link #MAX_KEPT} later frames. Safe for any thread.
  */
 final class Settlements {
     static final int MAX_KEPT = 4_096;
@@ -27,11 +28,11 @@ final class Settlements {
     private final TagRanges acks = new TagRanges();
     private final List<NackGroup> nacks = new ArrayList<>();
     private final Deque<Decision> kept = new ArrayDeque<>();
-    /** Of acks that were not sent yet. */
+    /** The futures that wait for settlements which have not been sent yet. */
     private final List<CompletableFuture<Void>> receipts = new ArrayList<>();
 
     private long keptFrom = 1;
-    /** Frames that were applied under earlier handles. */
+    /** The number of frames that were applied under earlier handles. */
     private long earlierFrames;
 
     /** Whether the application has begun to wait for the server since {@link #takeAwaited}. */
@@ -39,7 +40,7 @@ final class Settlements {
 
     private volatile long generation;
 
-    /** Tags given back in one way. */
+    /** Tags that are nacked with the same outcome and delay. */
     private record NackGroup(Outcome outcome, long delayMs, TagRanges tags, List<LongConsumer> applied) {
         NackGroup(Outcome outcome, long delayMs) {
             this(outcome, delayMs, new TagRanges(), new ArrayList<>());
@@ -47,10 +48,10 @@ final class Settlements {
     }
 
     /**
-     * A frame without the handle it goes out under, and who waits for it to be applied.
+     * The content of one ACK or NACK frame without its handle, and the callers that wait until it is applied.
      *
-     * @param outcome null for an ack
-     * @param applied told the number of the frame
+     * @param outcome the outcome of a nack, or null for an ack
+     * @param applied receive the number of the frame once it is applied
      */
     private record Decision(
             @Nullable Outcome outcome,
@@ -67,7 +68,7 @@ final class Settlements {
         }
     }
 
-    /** Whether the server is known to have applied all that was decided. */
+    /** Returns whether the server is known to have applied all settlements. */
     synchronized boolean isEmpty() {
         return acks.isEmpty() && nacks.isEmpty() && kept.isEmpty();
     }
@@ -78,8 +79,8 @@ final class Settlements {
     }
 
     /**
-     * Answers whether this is the first since the last {@link #drain}; of no effect for deliveries of an older
-     * generation.
+     * Buffers an ack. Returns whether it is the first settlement since the last {@link #drain}, so that the caller must
+     * schedule one. Has no effect for the tags of an older generation.
      */
     synchronized boolean ack(long ofGeneration, long firstTag, long lastTag) {
         if (ofGeneration != generation) {
@@ -91,9 +92,9 @@ final class Settlements {
     }
 
     /**
-     * As {@link #ack}. The receipt completes when the server reports the ack as applied. It fails with {@code
-     * NOT_FOUND} where the consumer has lost the message already, and with {@code UNAVAILABLE} where nothing will be
-     * heard of the ack any more.
+     * As {@link #ack}. The receipt completes when the server reports the ack as applied. It fails with
+     * {@code NOT_FOUND} if the consumer has lost the message already, and with {@code UNAVAILABLE} if no report can
+     * arrive any more.
      */
     boolean ack(long ofGeneration, long tag, CompletableFuture<Void> receipt) {
         synchronized (this) {
@@ -109,7 +110,7 @@ final class Settlements {
         return false;
     }
 
-    /** Done when the server has applied all that was decided so far. Fails as the receipt of an ack does. */
+    /** Returns a future that completes when all settlements so far are applied. It fails as an ack's receipt does. */
     synchronized CompletableFuture<Void> applied(long ofGeneration) {
         CompletableFuture<Void> receipt = new CompletableFuture<>();
         if (ofGeneration != generation) {
@@ -126,7 +127,7 @@ final class Settlements {
         return receipt;
     }
 
-    /** Returns whether the application waits, and no drain is due that would tell the server. */
+    /** Returns whether the application waits for acks that were already sent, so that no drain is scheduled. */
     synchronized boolean awaitsOnlySentAcks() {
         return awaited && acks.isEmpty() && nacks.isEmpty();
     }
@@ -143,7 +144,7 @@ final class Settlements {
         return generation;
     }
 
-    /** As {@link #ack}. */
+    /** Buffers a nack, and returns the same as {@link #ack}. */
     synchronized boolean nack(long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs) {
         if (ofGeneration != generation) {
             return false;
@@ -159,10 +160,10 @@ final class Settlements {
     }
 
     /**
-     * As {@link #nack}, for those of the tags that the application has not decided about itself.
+     * As {@link #nack}, for those tags that have no buffered settlement yet.
      *
-     * @param applied told the number of the frame when the server has applied it, or 0 at once where there is nothing
-     *     to give back
+     * @param applied receives the number of the frame once the server has applied it, or 0 at once if no tag is left to
+     *     nack
      */
     synchronized boolean nackUndecided(
             long ofGeneration, long firstTag, long lastTag, Outcome outcome, long delayMs, LongConsumer applied) {
@@ -170,7 +171,7 @@ final class Settlements {
             return false;
         }
         boolean first = acks.isEmpty() && nacks.isEmpty();
-        // What was drained before is on its way: the server ignores a second decision.
+        // Settlements that were drained earlier need no check, because the server ignores a second one for a tag.
         int size = (int) (lastTag - firstTag + 1);
         BitSet decided = new BitSet(size);
         acks.mark(firstTag, decided, size);
@@ -190,8 +191,8 @@ final class Settlements {
     }
 
     /**
-     * Frames for all that gathered: first what is given back, since in a queue with order by key it takes what is
-     * behind it along.
+     * Returns the frames for all buffered settlements. Nacks come first, because in a queue with order by key a nack
+     * also requeues the later messages of its key.
      */
     synchronized List<Frame> drain(int handle) {
         List<Decision> decisions = new ArrayList<>();
@@ -211,7 +212,7 @@ final class Settlements {
         return decisions.stream().map(decision -> keep(decision).frame(handle)).toList();
     }
 
-    /** Number that the last return gets when the frames are sent again after a resume; 0 if there is none. */
+    /** Returns the number that the last NACK gets when the frames are resent after a resume, or 0 if there is none. */
     synchronized int lastRepeatedReturn() {
         int number = 0;
         int last = 0;
@@ -222,7 +223,7 @@ final class Settlements {
         return last;
     }
 
-    /** Number of the last frame drained, over all handles. */
+    /** Returns the number of the last drained frame, counted over all handles. */
     synchronized long lastFrame() {
         return earlierFrames + keptFrom - 1 + kept.size();
     }
@@ -235,7 +236,7 @@ final class Settlements {
         return decision;
     }
 
-    /** Of the frames kept; answers its receipts. */
+    /** Removes the oldest kept frame as applied, and returns its receipts. */
     private List<CompletableFuture<Void>> removeFirst() {
         Decision decision = kept.remove();
         long frame = earlierFrames + keptFrom++;
@@ -243,7 +244,10 @@ final class Settlements {
         return decision.receipts();
     }
 
-    /** Frames up to this number of the current handle are applied. Answers their number over all handles. */
+    /**
+     * Marks the frames up to this number of the current handle as applied. Returns that number counted over all
+     * handles.
+     */
     long settled(long frames) {
         List<CompletableFuture<Void>> done = new ArrayList<>();
         long allFrames;
@@ -258,7 +262,8 @@ final class Settlements {
     }
 
     /**
-     * The consumer was taken over under a new handle: what is not known to be applied goes out again, numbered from 1.
+     * Returns the frames to resend after the consumer has resumed under a new handle. These are all frames that are not
+     * known to be applied, numbered from 1.
      */
     synchronized List<Frame> resumed(int handle) {
         earlierFrames += keptFrom - 1;
@@ -267,7 +272,7 @@ final class Settlements {
         return kept.stream().map(decision -> decision.frame(handle)).toList();
     }
 
-    /** The consumer has subscribed again: earlier tags are no longer valid. */
+    /** Starts a new generation and returns it. Earlier tags become invalid, and their receipts fail. */
     long restarted() {
         List<CompletableFuture<Void>> lost;
         long now;

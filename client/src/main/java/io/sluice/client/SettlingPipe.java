@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The pipe of Vert.x, with each message settled by the outcome of its write. */
+/** Wraps a Vert.x pipe, and settles each message by the outcome of its write. */
 final class SettlingPipe implements Pipe<VertxDelivery> {
     private final VertxConsumer source;
     private final Pipe<VertxDelivery> pipe;
@@ -41,7 +41,9 @@ final class SettlingPipe implements Pipe<VertxDelivery> {
         return to(destination, message -> message);
     }
 
-    /** Closes the consumer at the end, since its prefetched messages would else wait for ever. */
+    /**
+     * Starts the pipe. The consumer is closed at its end, because its prefetched messages would otherwise wait forever.
+     */
     <T> Future<Void> to(WriteStream<T> destination, Function<VertxDelivery, T> convert) {
         Destination<T> settling =
                 new Destination<>(Objects.requireNonNull(destination), Objects.requireNonNull(convert));
@@ -82,7 +84,7 @@ final class SettlingPipe implements Pipe<VertxDelivery> {
             try {
                 return stream.writeQueueFull();
             } catch (IllegalStateException closed) {
-                // The write before this has failed, and tells why.
+                // The preceding write has failed, and its future reports the cause.
                 return false;
             }
         }

@@ -1,8 +1,8 @@
 package io.sluice.client;
 
 /**
- * A time for which a server stores nothing, and has every message sent again. The application hears of it once it has
- * lasted a second. Safe for any thread.
+ * Detects a period in which the server stores no message and throttles every retry. Such a period is reported to the
+ * application once, after it has lasted a second. Safe for any thread.
  */
 final class Standstill {
     private static final long NOTICED_NS = 1_000_000_000;
@@ -16,7 +16,7 @@ final class Standstill {
         told = false;
     }
 
-    /** Some messages have to be sent again. Answers whether the application is to be told now. */
+    /** Records that messages must be sent again. Returns whether the application should be notified now. */
     synchronized boolean goesOn(long nowNs) {
         if (!lasts) {
             lasts = true;

@@ -7,7 +7,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 
-/** Gathers tags into ranges. Not safe for concurrent use. */
+/** Collects delivery tags into ranges. Not safe for concurrent use. */
 final class TagRanges {
     private long[] bounds = new long[16];
     private int count;
@@ -16,7 +16,7 @@ final class TagRanges {
         return count == 0;
     }
 
-    /** Adds {@code first … last}; cheapest when tags come in order. */
+    /** Adds the tags {@code first … last}. This is cheapest when tags are added in order. */
     void add(long first, long last) {
         if (count > 0 && bounds[2 * count - 1] + 1 == first) {
             bounds[2 * count - 1] = last;
@@ -30,7 +30,9 @@ final class TagRanges {
         count++;
     }
 
-    /** Marks in {@code marks}, whose index 0 stands for {@code first}, the tags from there on that were added. */
+    /**
+     * Sets bit {@code tag - first} of {@code marks} for each added tag among the {@code size} tags from {@code first}.
+     */
     void mark(long first, BitSet marks, int size) {
         for (int i = 0; i < count; i++) {
             long from = Math.max(0, bounds[2 * i] - first);
@@ -45,7 +47,7 @@ final class TagRanges {
         count = 0;
     }
 
-    /** All that was added, ascending, merged, in portions that fit a frame each; empties this. */
+    /** Removes all ranges, and returns them sorted, merged, and split into portions that each fit into a frame. */
     List<Ranges> drain() {
         List<long[]> merged = merge();
         List<Ranges> portions = new ArrayList<>();

@@ -16,7 +16,11 @@ final class TransactionPublishers {
         this.opener = opener;
     }
 
-    /** The publisher for the group of a queue. Blocks if it must be opened. @param address empty if it is unknown */
+    /**
+     * Returns the publisher for the group of a queue. Blocks if the publisher must be opened.
+     *
+     * @param address {@code group/queue}, or empty if the queue is unknown
+     */
     Publisher of(String address) {
         if (address.isEmpty()) {
             throw new IllegalStateException(
@@ -27,7 +31,7 @@ final class TransactionPublishers {
         if (known != null && !known.hasEnded()) {
             return known;
         }
-        // Without a lock, for which the event loop could wait while it has to answer.
+        // Open it without a lock. The event loop could block on that lock, and then never process the response.
         Publisher opened = opener.apply(group);
         Publisher kept = byGroup.merge(group, opened, (other, own) -> other.hasEnded() ? own : other);
         if (kept != opened) {

@@ -26,7 +26,10 @@ final class VertxBodies {
 
     private VertxBodies() {}
 
-    /** Copies the body, unless it is a {@link Message} already. Null is JSON's null, as on the event bus. */
+    /**
+     * Converts a body into a message. It copies the body, unless that is a {@link Message} already. Null becomes JSON's
+     * null, as on the event bus.
+     */
     static Message encode(@Nullable Object body) {
         if (body instanceof Message message) {
             return message;
@@ -51,7 +54,7 @@ final class VertxBodies {
                 + " cannot be stored: convert it to a JsonObject, a JsonArray, a Buffer or a String");
     }
 
-    /** A message of the event bus. The values of a header are joined by commas. */
+    /** Converts the body and the headers of an event bus message. The values of a header are joined by commas. */
     static Message encode(@Nullable Object body, MultiMap given) {
         Message message = encode(body);
         Map<String, String> headers = new LinkedHashMap<>(message.headers());
@@ -69,8 +72,8 @@ final class VertxBodies {
     }
 
     /**
-     * A reply of the event bus. Its handler may have echoed the headers of the request, so those that would change the
-     * meaning of the reply are dropped.
+     * Converts an event bus reply. Its handler may have echoed the headers of the request, so the headers that would
+     * change the meaning of the reply are dropped.
      */
     static Message encodeReply(@Nullable Object body, MultiMap given) {
         MultiMap kept = MultiMap.caseInsensitiveMultiMap()

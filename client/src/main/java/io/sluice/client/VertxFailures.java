@@ -15,7 +15,9 @@ final class VertxFailures {
 
     private VertxFailures() {}
 
-    /** A failure that is none of the event bus has the type {@code ERROR}. */
+    /**
+     * Converts a failure into a reply. An exception that is not a {@link ReplyException} gets the type {@code ERROR}.
+     */
     static Message encode(Throwable failure) {
         ReplyException known = failure instanceof ReplyException reply
                 ? reply
@@ -28,7 +30,7 @@ final class VertxFailures {
                 .withHeader(Interchange.FAIL_TYPE, known.failureType().name());
     }
 
-    /** Null unless the reply is a failure. */
+    /** Returns the failure that a reply contains, or null if it is a normal reply. */
     static @Nullable ReplyException failureOf(ReplyMessage reply) {
         if (!reply.isFailure()) {
             return null;

@@ -10,26 +10,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Times the waits of one client. A wait ends when its whole timeout has passed without progress, and without the server
- * holding this client back (docs/adr/0247). Safe for any thread.
+ * Implements the timeouts of one client. A wait times out when its whole timeout has passed without progress and
+ * without a <em>hold</em>. A hold is a reason, such as a rate limit, for which the server delays this client
+ * (docs/adr/0247). Safe for any thread.
  */
 final class WaitTimer {
-    /** Without progress, a wait ends after this time even if it is held back. */
+    /** The longest time by which holds can prolong a wait that makes no progress. */
     static final long MAX_HOLD_MS = 3_600_000;
 
-    /** Nothing tells a hung handler from one that awaits a held publish, so its wait ends after so many timeouts. */
+    /**
+     * A wait for a handler ends after this many timeouts, because a hung handler looks the same as one that waits for a
+     * delayed publish.
+     */
     private static final int MAX_HANDLER_TIMEOUTS = 10;
 
     private static final long STEP_MS = 250;
     private static final Pattern RATE = Pattern.compile("limit '([a-z]+\\.[a-zA-Z]*erSecond)'");
 
-    /** What a wait is for. A rate of deliveries holds no confirm back. */
+    /** What a wait is for, which determines the holds that prolong it. A limit on deliveries delays no confirm. */
     enum Awaited {
         RESPONSE,
         DELIVERY,
-        /** The program's work on a message. A hold concerns it only while a publish has no outcome. */
+        /** The application's work on a message. A hold prolongs it only while a publish has no outcome. */
         HANDLER,
-        /** No hold prolongs it. */
+        /** Anything that no hold prolongs. */
         OTHER
     }
 
@@ -50,7 +54,7 @@ final class WaitTimer {
         return Math.floorDiv(clockNs.getAsLong(), 1_000_000);
     }
 
-    /** The server holds this client back, for so long or a moment more. Call it on the event loop. */
+    /** Records a hold that lasts for {@code waitMs}, plus a margin. Must be called on the event loop. */
     void held(String limit, String scope, long waitMs) {
         String reason = !limit.contains(".")
                 ? "the server's " + limit
@@ -67,7 +71,7 @@ final class WaitTimer {
         return known.untilMs > heard.untilMs ? known : heard;
     }
 
-    /** A refusal is a hold if it names a rate. Others, as for a full disk, may never pass. */
+    /** Records a refusal as a hold if it names a rate limit. Other causes, such as a full disk, may never pass. */
     void refused(String message, long retryAfterMs) {
         Matcher rate = RATE.matcher(message);
         if (retryAfterMs > 0 && rate.find()) {
@@ -75,13 +79,13 @@ final class WaitTimer {
         }
     }
 
-    /** Nobody holds a client back that has no connection. */
+    /** Ends all holds, because no server delays a client that has no connection. */
     void disconnected() {
         responses = new Hold("", Math.min(responses.untilMs, nowMs()));
         deliveries = new Hold("", Math.min(deliveries.untilMs, nowMs()));
     }
 
-    /** The number of an outbox's messages without an outcome has changed. */
+    /** Records a change in the number of an outbox's messages without an outcome. */
     void pendingChanged(int beforeCount, int afterCount) {
         if ((beforeCount == 0) != (afterCount == 0)) {
             busyOutboxCount.addAndGet(afterCount == 0 ? -1 : 1);
@@ -96,7 +100,7 @@ final class WaitTimer {
         return deliveries.untilMs > nowMs();
     }
 
-    /** For the end of an error's text: what has held this client back within so many ms, or an empty text. */
+    /** Returns a suffix for an error message that names the latest hold within this time, or an empty string. */
     String explain(long withinMs) {
         Hold hold = responses;
         return hold.reason.isEmpty() || hold.untilMs <= nowMs() - withinMs
@@ -104,12 +108,16 @@ final class WaitTimer {
                 : "; this client was held back by " + hold.reason;
     }
 
-    /** A wait that begins now. @param progressMs when its work last got on, by {@link #nowMs} */
+    /**
+     * Starts a wait.
+     *
+     * @param progressMs returns when the awaited work last made progress, by {@link #nowMs}
+     */
     Wait begin(long timeoutMs, Awaited awaited, LongSupplier progressMs) {
         return new Wait(Math.min(timeoutMs, Long.MAX_VALUE / 4), awaited, progressMs);
     }
 
-    /** The same for work without steps. */
+    /** Starts a wait for work that reports no progress. */
     Wait begin(long timeoutMs, Awaited awaited) {
         return begin(timeoutMs, awaited, () -> Long.MIN_VALUE);
     }
@@ -119,6 +127,7 @@ final class WaitTimer {
         return begin(timeoutMs, Awaited.RESPONSE).limit(future);
     }
 
+    /** One running timeout. */
     final class Wait {
         private final long timeoutMs;
         private final Awaited awaited;
@@ -132,7 +141,9 @@ final class WaitTimer {
             this.progressMs = progressMs;
         }
 
-        /** How long to wait before asking again; 0 when the time is over. */
+        /**
+         * Returns how long the caller should wait before it calls this method again, or 0 if the wait has timed out.
+         */
         long stepMs() {
             long sinceMs = Math.max(beganMs, progressMs.getAsLong());
             long endMs = Math.max(sinceMs, Math.min(heldUntilMs(), sinceMs + MAX_HOLD_MS)) + timeoutMs;
@@ -153,7 +164,10 @@ final class WaitTimer {
             };
         }
 
-        /** Completes as the future does, or fails with a {@link TimeoutException}. The future stays as it is. */
+        /**
+         * Returns a future that completes as the given one does, or fails with a {@link TimeoutException}. The given
+         * future is not changed.
+         */
         <T> CompletableFuture<T> limit(CompletableFuture<T> future) {
             CompletableFuture<T> limited = future.copy();
             watch(limited);

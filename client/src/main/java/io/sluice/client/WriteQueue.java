@@ -10,15 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of a {@link VertxPublisher} that have no outcome yet. Those that do not fit into the publisher's window
- * wait here, where a blocking caller would wait itself.
+ * Tracks the writes of a {@link VertxPublisher} that have no outcome yet. It buffers those that do not fit into the
+ * publisher's window, because a verticle must not block.
  *
- * <p><em>Invariants:</em> writes reach the publisher in their order. Safe for any thread.
+ * <p><em>Invariant:</em> writes reach the publisher in order. Safe for any thread.
  */
 final class WriteQueue {
     static final long MAX_WAITING_BYTES = 64 << 20;
 
-    /** The objects around a waiting message. */
+    /** The estimated heap that a buffered message uses in addition to its bytes. */
     private static final int OVERHEAD_BYTES = 512;
 
     private final Publisher publisher;
@@ -48,7 +48,7 @@ final class WriteQueue {
         final PublishCallback outcome;
         final int sizeBytes;
         final @Nullable Deferral deferral;
-        /** Null once the publisher has taken it. */
+        /** The message, or null once the publisher has accepted it. */
         @Nullable
         Message message;
 
@@ -62,7 +62,7 @@ final class WriteQueue {
             this.sizeBytes = MessageWriter.sizeBytes(message);
         }
 
-        /** Returns false if the window has no room. */
+        /** Passes the message to the publisher. Returns false if the window is full. */
         boolean offer() {
             offering = true;
             noRoom = false;
@@ -96,11 +96,11 @@ final class WriteQueue {
         }
     }
 
-    /** A write that was asked for, and whose message is not ready yet. Closing waits for it too. */
+    /** A write that was requested, but whose message is not ready yet. A close waits for it too. */
     final class Announced {
         private boolean open = true;
 
-        /** As {@link WriteQueue#add}, also if the queue was closed meanwhile. */
+        /** As {@link WriteQueue#add}, even if the queue was closed meanwhile. */
         void add(Message message, PublishCallback outcome) {
             synchronized (WriteQueue.this) {
                 take(message, null, outcome);
@@ -108,7 +108,11 @@ final class WriteQueue {
             }
         }
 
-        /** Without effect after {@link #add}. @param failure why there will be no message */
+        /**
+         * Withdraws the announcement. Has no effect after {@link #add}.
+         *
+         * @param failure the reason why there will be no message
+         */
         void end(@Nullable Throwable failure) {
             synchronized (WriteQueue.this) {
                 if (open) {
@@ -133,7 +137,11 @@ final class WriteQueue {
         return new PublishRejectedException(ErrorCode.UNAVAILABLE, "the publisher was closed", 0);
     }
 
-    /** @param outcome is told once, under this queue's lock, and must not block */
+    /**
+     * Adds a write.
+     *
+     * @param outcome is called once, under this queue's lock, and must not block
+     */
     synchronized void add(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
         if (closed) {
             outcome.onOutcome(0, closedAlready());
@@ -198,12 +206,15 @@ final class WriteQueue {
         checkDrained();
     }
 
-    /** At the end of closing: the first failure since {@link #close}. A write without an outcome is one too. */
+    /**
+     * Returns the first failure since {@link #close}, or null. Call it at the end of the close, when a write that still
+     * has no outcome counts as failed.
+     */
     synchronized @Nullable Throwable lateFailure() {
         return lateFailure == null && count > 0 ? closedAlready() : lateFailure;
     }
 
-    /** Takes no further write. Done when all have their outcomes. */
+    /** Rejects further writes. The future completes when all earlier writes have their outcomes. */
     synchronized CompletableFuture<Void> close() {
         closed = true;
         if (count == 0) {

@@ -5,7 +5,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes by its first bytes a server that speaks something else, and says what to do about it. */
+/** Recognizes from its first bytes that a server speaks another protocol, and describes the remedy. */
 final class WrongPort {
     private static final String HTTP_IN_HEX = ": 48545450";
     private static final int TLS_ALERT = 0x15;
@@ -13,12 +13,12 @@ final class WrongPort {
     private static final String REMEDY = "give the node's port for clients, which is 7610 unless set otherwise";
     private static final String SPEAKS_HTTP = "this port speaks HTTP: " + REMEDY;
 
-    /** The ports for MQTT and Kafka close without a word. */
+    /** A hint for a connection that closes without a response, as those to the MQTT and Kafka ports do. */
     static final String OR_OTHER_PROTOCOL = "; if the port is that of another protocol, " + REMEDY;
 
     private WrongPort() {}
 
-    /** What the answer to a plain CONNECT shows, or null. */
+    /** Returns the mistake that the response to a CONNECT without TLS reveals, or null. */
     static @Nullable String mistake(ByteBuf answer) {
         int at = answer.readerIndex();
         String greeting =
@@ -30,7 +30,10 @@ final class WrongPort {
         return alert ? "this port wants TLS: connect with TLS" : null;
     }
 
-    /** What a TLS handshake failed for, or null. Only the failure's text has the answer, in hexadecimal. */
+    /**
+     * Returns the mistake that a failed TLS handshake reveals, or null. The server's response is available only in the
+     * exception's message, in hexadecimal.
+     */
     static @Nullable String mistake(Throwable handshakeFailure) {
         if (!(handshakeFailure instanceof NotSslRecordException)) {
             return null;
