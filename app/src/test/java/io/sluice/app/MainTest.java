@@ -51,7 +51,7 @@ class MainTest {
         }
         assertThat(run("log", "verify", dir.toString())).isEqualTo(1);
         assertThat(run("log", "verify", dir.resolve("none").toString())).isEqualTo(1);
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("holds no log", "there is no directory");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("contains no log", "there is no directory");
     }
 
     @Test

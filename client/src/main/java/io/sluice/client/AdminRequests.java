@@ -45,7 +45,7 @@ final class AdminRequests {
         try {
             return read(http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
         } catch (IOException e) {
-            throw new SluiceException(ErrorCode.UNAVAILABLE, "no answer from " + server + ": " + e);
+            throw new SluiceException(ErrorCode.UNAVAILABLE, "no response from " + server + ": " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SluiceException(ErrorCode.UNAVAILABLE, "interrupted while waiting for " + server);
@@ -59,13 +59,13 @@ final class AdminRequests {
         } catch (DecodeException e) {
             throw new SluiceException(
                     ErrorCode.UNAVAILABLE,
-                    server + " answered " + response.statusCode() + " without JSON: is it a node's HTTP port?");
+                    server + " responded " + response.statusCode() + " without JSON: is it a node's HTTP port?");
         }
         String detail = answer.getString("detail", "status " + response.statusCode());
         return switch (response.statusCode()) {
             case OK -> answer;
             case PENDING ->
-                throw new SluiceException(ErrorCode.UNAVAILABLE, "the change is accepted, but not in force yet");
+                throw new SluiceException(ErrorCode.UNAVAILABLE, "the change is accepted, but not effective yet");
             case INVALID -> throw new IllegalArgumentException(answer.getString("field", "request") + ": " + detail);
             default -> throw new SluiceException(code(answer.getString("code", "")), detail);
         };

@@ -48,11 +48,11 @@ final class BodyCodec {
             int bytes = decompressor.decompress(compressed, 0, compressed.length, body, 0, body.length);
             if (bytes != uncompressedBytes) {
                 throw new DamagedBodyException(
-                        "a body of " + bytes + " bytes, announced were " + uncompressedBytes, null);
+                        "the body has " + bytes + " bytes, but its header declares " + uncompressedBytes, null);
             }
             return body;
         } catch (LZ4Exception e) {
-            throw new DamagedBodyException("a body that is not LZ4", e);
+            throw new DamagedBodyException("the compressed body is not valid LZ4", e);
         }
     }
 }

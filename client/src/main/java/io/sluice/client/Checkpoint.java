@@ -136,7 +136,7 @@ public final class Checkpoint implements AutoCloseable {
         }
         throw new SluiceException(
                 ErrorCode.FORBIDDEN,
-                queue + " has partitions, so a lost checkpoint cannot be told from a slow one: use a queue without");
+                queue + " has partitions, so a lost checkpoint cannot be detected: use a queue without partitions");
     }
 
     private static Transaction acking(SluiceClient client, @Nullable Delivery delivery) {
@@ -235,7 +235,7 @@ public final class Checkpoint implements AutoCloseable {
         Delivery next = next();
         // The client subscribes again automatically, and another client may have changed the value meanwhile.
         if (next == null || !new String(next.body(), StandardCharsets.UTF_8).equals(stored)) {
-            throw new SluiceException(ErrorCode.CONFLICT, "this client no longer holds checkpoint " + id);
+            throw new SluiceException(ErrorCode.CONFLICT, "this client no longer owns checkpoint " + id);
         }
         held = next;
         outcome = null;
@@ -248,7 +248,7 @@ public final class Checkpoint implements AutoCloseable {
             if (next != null) {
                 return next;
             } else if (ended.isDone()) {
-                throw new SluiceException(ErrorCode.CONFLICT, "this client no longer holds checkpoint " + id);
+                throw new SluiceException(ErrorCode.CONFLICT, "this client no longer owns checkpoint " + id);
             }
         }
         return null;

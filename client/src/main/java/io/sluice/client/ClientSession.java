@@ -401,7 +401,7 @@ final class ClientSession {
         Link from = link;
         if (from != null) {
             from.dismissed(frame.endpoints().size() + endpoints.count() - 1);
-            leave(from, "the server sends its clients away: " + frame.message());
+            leave(from, "the server is disconnecting its clients: " + frame.message());
         }
     }
 
@@ -518,7 +518,7 @@ final class ClientSession {
                 closing.tryComplete();
             } else {
                 link.send(new Close());
-                later(CLOSE_WAIT_MS, () -> lost("the server did not answer CLOSE"));
+                later(CLOSE_WAIT_MS, () -> lost("the server did not respond to CLOSE"));
             }
         });
         return closed;

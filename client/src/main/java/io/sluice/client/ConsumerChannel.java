@@ -488,7 +488,7 @@ final class ConsumerChannel implements Channel {
     private @Nullable SluiceException undelivered() {
         String lost =
                 "the consumer of " + queue + " was closed while no server could be reached: messages that it acked"
-                        + " or gave back last may be delivered again";
+                        + " or nacked last may be delivered again";
         return settlements.isEmpty() ? null : new SluiceException(ErrorCode.UNAVAILABLE, lost);
     }
 

@@ -156,7 +156,7 @@ final class Dialer {
         if (root instanceof CertPathBuilderException) {
             return trusted == null
                     ? ": the JVM does not trust the server's CA; give its PEM file to ClientOptions.Builder.tls"
-                    : ": the server's certificate is of no CA in " + trusted;
+                    : ": the server's certificate was not issued by a CA in " + trusted;
         }
         boolean noCertificate = String.valueOf(root.getMessage()).contains("BEGIN CERTIFICATE");
         ClientOptions.Certificate own = options.certificate();
@@ -177,7 +177,7 @@ final class Dialer {
             link.close();
             promise.tryFail(new SluiceException(
                     ErrorCode.UNAVAILABLE,
-                    endpoint + " did not answer CONNECT within " + options.connectTimeoutMs() + " ms"));
+                    endpoint + " did not respond to CONNECT within " + options.connectTimeoutMs() + " ms"));
         });
         link.handlers(
                 frame -> answer(frame, endpoint, link, promise),
@@ -206,7 +206,7 @@ final class Dialer {
             promise.tryFail(new SluiceException(ErrorCode.UNAVAILABLE, away.message()));
         } else {
             promise.tryFail(
-                    new SluiceException(ErrorCode.UNAVAILABLE, "the server answered CONNECT with " + frame.type()));
+                    new SluiceException(ErrorCode.UNAVAILABLE, "the server responded to CONNECT with " + frame.type()));
         }
     }
 

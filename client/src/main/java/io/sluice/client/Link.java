@@ -58,7 +58,7 @@ final class Link {
         socket.closeHandler(nothing -> end(
                 heard
                         ? "connection closed by the server"
-                        : "the server closed the connection without an answer; if it wants TLS, connect with TLS"
+                        : "the server closed the connection without a response; if it requires TLS, connect with TLS"
                                 + WrongPort.OR_OTHER_PROTOCOL));
     }
 
@@ -202,7 +202,7 @@ final class Link {
         if (mistake != null) {
             end(mistake);
         } else if (bad != null) {
-            end("the server sent something that is no frame, at byte " + bad.offset() + ": " + bad.message());
+            end("the server sent an invalid frame, at byte " + bad.offset() + ": " + bad.message());
         }
     }
 

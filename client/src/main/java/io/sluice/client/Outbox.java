@@ -431,7 +431,7 @@ final class Outbox {
         // The server would treat known sequence numbers as duplicates, and confirm them without storing anything.
         return lastSequence == 0
                 ? List.of()
-                : List.of(forgotten(lastSequence, ErrorCode.UNAVAILABLE, "the queue group was made anew: try again"));
+                : List.of(forgotten(lastSequence, ErrorCode.UNAVAILABLE, "the queue group was recreated: try again"));
     }
 
     private int index(long sequence) {

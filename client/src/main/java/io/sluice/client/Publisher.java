@@ -239,7 +239,7 @@ public final class Publisher implements AutoCloseable {
         if (bytes > session.maxMessageBytes()) {
             return new PublishRejectedException(
                     ErrorCode.TOO_LARGE,
-                    "message of " + bytes + " bytes, the server takes at most " + session.maxMessageBytes(),
+                    "message of " + bytes + " bytes, the server accepts at most " + session.maxMessageBytes(),
                     0);
         }
         return null;

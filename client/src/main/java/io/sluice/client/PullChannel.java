@@ -136,7 +136,7 @@ final class PullChannel implements Channel {
             release(frame);
         } else if (!frame.items().isEmpty() && one.isLate()) {
             release(frame);
-            refused(one, new Failure(0, ErrorCode.UNAVAILABLE, "the answer took longer than the lease lasts; retry"));
+            refused(one, new Failure(0, ErrorCode.UNAVAILABLE, "the response arrived after the lease expired: retry"));
         } else if (frame.items().isEmpty() && one.leftMs() > 0) {
             // One request waits for less time than the application allows, so send another.
             send(one);

@@ -181,7 +181,7 @@ final class QueueToAddress {
 
     /** Reports that an exclusive consumer has taken over the subscription. Any thread. */
     private void placeTaken(SluiceException reason) {
-        LOG.warn("The address {} gets no messages, since {}", address, reason.reason());
+        LOG.warn("The address {} gets no messages, because {}", address, reason.reason());
         handle.inform(reason);
     }
 

@@ -259,7 +259,7 @@ final class ReplyChannel implements Channel {
         if (bytes.remaining() > session.maxMessageBytes()) {
             throw new SluiceException(
                     ErrorCode.TOO_LARGE,
-                    "reply of " + bytes.remaining() + " bytes, the server takes at most " + session.maxMessageBytes());
+                    "reply of " + bytes.remaining() + " bytes, the server accepts at most " + session.maxMessageBytes());
         }
         session.onLoop(() -> {
             if (link == null) {

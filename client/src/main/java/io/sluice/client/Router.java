@@ -61,7 +61,7 @@ final class Router {
                         c -> c.setActive(((ActiveChanged) frame).active()));
             case CONSUMER_CLOSED ->
                 with(consumers.get(((ConsumerClosed) frame).handle()), c -> c.closed((ConsumerClosed) frame));
-            default -> throw new IllegalStateException("no way for " + frame.type());
+            default -> throw new IllegalStateException("no route for " + frame.type());
         }
     }
 

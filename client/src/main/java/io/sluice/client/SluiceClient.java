@@ -114,7 +114,7 @@ public final class SluiceClient implements AutoCloseable {
     CompletableFuture<Void> connecting() {
         CompletableFuture<Void> connected = new CompletableFuture<>();
         session.start().future().onComplete(connected::complete, connected::completeExceptionally);
-        return within(connected, (options.seeds().size() + 1L) * options.connectTimeoutMs(), "no seed answered");
+        return within(connected, (options.seeds().size() + 1L) * options.connectTimeoutMs(), "no seed responded");
     }
 
     /** Ends a client that never connected. Does not block. */
@@ -339,7 +339,7 @@ public final class SluiceClient implements AutoCloseable {
         }
         open.add(checker);
         var unused = checker.closed().thenRun(() -> open.remove(checker));
-        return within(checker.start(), options.connectTimeoutMs(), "the server did not answer a check in " + group)
+        return within(checker.start(), options.connectTimeoutMs(), "the server did not respond to a check in " + group)
                 .whenComplete((started, failure) -> {
                     if (failure != null) {
                         checker.close();
@@ -358,7 +358,7 @@ public final class SluiceClient implements AutoCloseable {
     public void useKey(String key) {
         CompletableFuture<Void> used = new CompletableFuture<>();
         session.useKey(key).future().onComplete(used::complete, used::completeExceptionally);
-        await(used, 2 * options.connectTimeoutMs(), "no connection with the new key");
+        await(used, 2 * options.connectTimeoutMs(), "no connection with the new API key");
     }
 
     /**
@@ -526,8 +526,8 @@ public final class SluiceClient implements AutoCloseable {
         open.clear();
         committers.close();
         try {
-            await(receipts.settled(), CLOSE_WAIT_MS, "the server did not answer settlements");
-            await(deferrals.decided(), CLOSE_WAIT_MS, "the server did not answer decisions");
+            await(receipts.settled(), CLOSE_WAIT_MS, "the server did not respond to settlements");
+            await(deferrals.decided(), CLOSE_WAIT_MS, "the server did not respond to decisions");
         } catch (SluiceException e) {
             callbacks.error(e);
         }

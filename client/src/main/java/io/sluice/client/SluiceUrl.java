@@ -86,7 +86,7 @@ public final class SluiceUrl {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException quotesTheKey) {
-            throw wrong("write a % in tenant or key as %25");
+            throw wrong("write a % in the tenant or the API key as %25");
         }
     }
 

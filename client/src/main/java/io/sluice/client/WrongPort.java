@@ -27,7 +27,7 @@ final class WrongPort {
             return "this port speaks " + greeting + ": " + REMEDY;
         }
         boolean alert = answer.readableBytes() >= 2 && answer.getByte(at) == TLS_ALERT && answer.getByte(at + 1) == 3;
-        return alert ? "this port wants TLS: connect with TLS" : null;
+        return alert ? "this port requires TLS: connect with TLS" : null;
     }
 
     /**

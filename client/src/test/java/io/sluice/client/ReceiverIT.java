@@ -156,7 +156,7 @@ class ReceiverIT {
 
         answer(impatientId, item(Message.of("late")));
         assertThat(server.await(SettleReceipts.class).action()).isEqualTo(Action.RELEASE);
-        assertThatThrownBy(() -> impatient.get(10, TimeUnit.SECONDS)).hasMessageContaining("longer than the lease");
+        assertThatThrownBy(() -> impatient.get(10, TimeUnit.SECONDS)).hasMessageContaining("after the lease expired");
 
         answer(asked.requestId(), item(Message.of("late")));
         server.await(Receive.class);

@@ -201,7 +201,7 @@ class SessionIT {
             byte[] garbage = new byte[200];
             new Random(seed).nextBytes(garbage);
             server.lastPeer().sendRaw(Unpooled.wrappedBuffer(garbage));
-            assertThat(await(SluiceException.class)).hasMessageContaining("is no frame, at byte");
+            assertThat(await(SluiceException.class)).hasMessageContaining("an invalid frame, at byte");
             assertThat(new String(server.await(Connect.class).resumeToken(), StandardCharsets.UTF_8))
                     .isEqualTo("token");
             awaitState(ClientState.CONNECTED);

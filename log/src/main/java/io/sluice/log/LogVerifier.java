@@ -31,7 +31,7 @@ public final class LogVerifier {
             }
         }
         if (reports.isEmpty()) {
-            throw new IOException(dataDir + " holds no log: expected folders such as control/segments in it");
+            throw new IOException(dataDir + " contains no log: expected directories such as control/segments");
         }
         return reports;
     }

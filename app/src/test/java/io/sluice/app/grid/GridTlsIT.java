@@ -142,8 +142,8 @@ final class GridTlsIT {
         SecuredMember member = start(0);
         member.grid().getMap("probe").put("key", "value");
         assertRefused(null, "doesn't speak TLS");
-        assertRefused(ours.caller(null), "showed no certificate");
-        assertRefused(ours.caller(other.issue("n2")), "not of our CA");
+        assertRefused(ours.caller(null), "presented no certificate");
+        assertRefused(ours.caller(other.issue("n2")), "not issued by our CA");
         assertRefused(ours.caller(ours.issue("")), "names no node");
         assertRefused(ours.caller(ours.issue("n2", Duration.ofDays(-2), Duration.ofDays(-1))), "has expired");
         SSLContext node = ours.caller(ours.issue("n2"));

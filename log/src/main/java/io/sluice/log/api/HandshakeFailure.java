@@ -42,7 +42,7 @@ public final class HandshakeFailure {
             if (cause instanceof CertPathBuilderException
                     || (cause instanceof CertPathValidatorException invalid
                             && invalid.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE)) {
-                return "its certificate is not of our CA (cluster.tls.ca)";
+                return "its certificate was not issued by our CA (cluster.tls.ca)";
             }
             root = cause;
         }
@@ -52,7 +52,7 @@ public final class HandshakeFailure {
         // The JDK uses one exception type for all remaining causes, so the message selects the hint.
         String message = String.valueOf(root.getMessage());
         if (message.contains("Empty client certificate chain") || message.contains("Empty server certificate chain")) {
-            return "it showed no certificate of our CA (cluster.tls.ca)";
+            return "it presented no certificate of our CA (cluster.tls.ca)";
         }
         if (message.contains("fatal alert")) {
             return "the other side ended the TLS handshake (" + message + "); its log says why";

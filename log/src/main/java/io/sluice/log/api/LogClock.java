@@ -77,7 +77,7 @@ public final class LogClock implements LongSupplier {
                     stepMs > 0
                             ? "{}: its last entry is {} minutes old: messages whose delay or time to live ended"
                                     + " meanwhile are due now"
-                            : "{}: its last entry is {} minutes ahead of the clocks: its time goes on from there, 5 %"
+                            : "{}: its last entry is {} minutes ahead of the clocks: its time continues from there, 5 %"
                                     + " slower until they agree",
                     log,
                     Math.abs(stepMs) / 60_000);

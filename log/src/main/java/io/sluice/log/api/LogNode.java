@@ -78,7 +78,7 @@ public interface LogNode extends AutoCloseable {
 
     /** Returns the health interface. Only logs on a real disk support it. */
     default LogHealth health() {
-        throw new UnsupportedOperationException("these logs are not watched");
+        throw new UnsupportedOperationException("only logs on a disk have a health check");
     }
 
     /** Returns the open TLS connections with other nodes. */

@@ -46,7 +46,7 @@ public record LogNodeOptions(
         }
         Objects.requireNonNull(clusterName);
         if (server.isSsl() != client.isSsl() || server.isSsl() && server.getClientAuth() != ClientAuth.REQUIRED) {
-            throw new IllegalArgumentException("TLS between nodes is for both sides, and both show a certificate");
+            throw new IllegalArgumentException("TLS between nodes must be mutual, with client certificates");
         }
         secretIds = List.copyOf(secretIds);
         peers = List.copyOf(peers);

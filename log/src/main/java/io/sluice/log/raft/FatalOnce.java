@@ -35,7 +35,7 @@ final class FatalOnce {
     }
 
     private void tell(Throwable failure) {
-        LOG.error("log {} cannot go on: {}", log, failure.getMessage(), failure);
+        LOG.error("log {} cannot continue: {}", log, failure.getMessage(), failure);
         listener.onFatal(log, failure);
     }
 

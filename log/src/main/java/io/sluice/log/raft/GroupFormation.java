@@ -135,9 +135,9 @@ final class GroupFormation {
     private int newIncarnation(String holder, Map<String, @Nullable Answer> answers) throws IOException {
         if (hadVote(answers) && !replace) {
             throw new IOException("this node has nothing of log " + log + ", but node " + holder
-                    + " has it: the data folder is not the one that this node had, or its content is lost. "
-                    + "Start with the right folder, or with --replace to bring the replica back from the others. "
-                    + "If the whole folder is empty, the setting node.replaceIfEmpty does the same");
+                    + " has it: the data directory is not the one that this node had, or its content is lost. "
+                    + "Start with the right directory, or with --replace to bring the replica back from the others. "
+                    + "If the whole directory is empty, the setting node.replaceIfEmpty does the same");
         }
         int incarnation = (int) Duration.between(EPOCH, Instant.now()).toSeconds();
         for (Answer answer : answers.values()) {
@@ -146,7 +146,7 @@ final class GroupFormation {
             }
         }
         LOG.warn(
-                "log {} is there already: this node joins it as incarnation {}, without a vote first",
+                "log {} already exists: this node joins it as incarnation {}, at first without a vote",
                 log,
                 incarnation);
         return incarnation;
@@ -181,7 +181,7 @@ final class GroupFormation {
         } catch (InterruptedException e) {
             throw interrupted(e);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("a peer does not say how log {} stands: {}", log, e.toString());
+            LOG.debug("a peer did not report the stage of its replica of log {}: {}", log, e.toString());
             return null;
         }
     }
@@ -194,12 +194,12 @@ final class GroupFormation {
             List<String> missing = new ArrayList<>();
             answers.forEach((node, answer) -> {
                 if (answer == null || answer.stage() == Stage.NONE) {
-                    missing.add(node + (answer == null ? " (no answer)" : " (not ready)"));
+                    missing.add(node + (answer == null ? " (no response)" : " (not ready)"));
                 }
             });
             LOG.warn(
-                    "log {} is not there yet, and is formed only while all its first voters are: waiting for {}."
-                            + " Start them. If the cluster had data before, keep the data folders of these nodes, which"
+                    "log {} does not exist yet, and is formed only when all its first voters run: waiting for {}."
+                            + " Start them. If the cluster had data before, keep these nodes' data directories, which"
                             + " may hold the only copy (docs/operations/disaster-recovery.md)",
                     log,
                     missing);

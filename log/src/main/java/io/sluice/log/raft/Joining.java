@@ -111,11 +111,11 @@ final class Joining implements AutoCloseable {
 
     private void logWait(long lastIndex) {
         if (leaderResponded) {
-            LOG.info("log {} still joins as incarnation {}, at entry {}", log, replica.incarnation(), lastIndex);
+            LOG.info("log {} is still joining as incarnation {}, at entry {}", log, replica.incarnation(), lastIndex);
         } else {
             LOG.warn(
                     "log {} has no leader from which this node could copy it{}. Start the nodes that still have their"
-                            + " data. If these are no majority, run `sluice recover` on the data folder of one of"
+                            + " data. If they are not a majority, run `sluice recover` on the data directory of one of"
                             + " them, or restore a backup (docs/operations/disaster-recovery.md)",
                     log,
                     incomplete.isEmpty() ? "" : ", and " + incomplete + " lack it too");
@@ -146,7 +146,7 @@ final class Joining implements AutoCloseable {
         }
         // The first refusals are not logged, because the leader may not yet expect a replica that has just moved here.
         if (answer.verdict() == Verdict.REFUSED && asks % ASKS_BETWEEN_LINES == 0) {
-            LOG.error("log {}: leader {} does not let this node in: {}{}", log, peer, answer.why(), remedy(answer));
+            LOG.error("log {}: leader {} refuses to admit this node: {}{}", log, peer, answer.why(), remedy(answer));
         }
         if (answer.verdict() == Verdict.JOINED) {
             joined = true;
@@ -168,7 +168,7 @@ final class Joining implements AutoCloseable {
             LOG.info("log {} has joined as incarnation {}", log, replica.incarnation());
         } catch (IOException e) {
             // This is harmless: the next start asks again, and receives the same response.
-            LOG.warn("log {} has joined, but that could not be noted: {}", log, e.getMessage());
+            LOG.warn("log {} has joined, but could not record that on disk: {}", log, e.getMessage());
         }
         return true;
     }

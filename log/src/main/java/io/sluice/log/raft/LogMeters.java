@@ -15,7 +15,7 @@ final class LogMeters {
     private LogMeters() {}
 
     static Meters.Timer appends(Meters meters, String log) {
-        return meters.timer("sluice.log.append", "write and force of what gathered", "log", log);
+        return meters.timer("sluice.log.append", "write and fsync of a batch of entries", "log", log);
     }
 
     /** Counts what happens to a log's segment files. */
@@ -23,7 +23,7 @@ final class LogMeters {
         Map<FileEvent, Meters.Counter> counters = new EnumMap<>(FileEvent.class);
         for (FileEvent event : FileEvent.values()) {
             String tag = event.name().toLowerCase(Locale.ROOT);
-            String description = "segment files made, recycled and deleted";
+            String description = "segment files created, recycled and deleted";
             counters.put(event, meters.counter("sluice.log.segment.files", description, "log", log, "event", tag));
         }
         return new PoolOwner() {
@@ -62,10 +62,10 @@ final class LogMeters {
                 name);
         meters.gauge(
                 "sluice.log.disk.bytes",
-                "segment files, spares too",
+                "segment files, with spare files",
                 () -> log.status().diskBytes(),
                 "log",
                 name);
-        meters.gauge("sluice.log.leading", "1 where it leads", () -> log.isLeader() ? 1 : 0, "log", name);
+        meters.gauge("sluice.log.leading", "1 if this node leads", () -> log.isLeader() ? 1 : 0, "log", name);
     }
 }

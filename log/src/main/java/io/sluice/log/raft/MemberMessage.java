@@ -122,7 +122,7 @@ final class MemberMessage {
             }
             return fields.read(in);
         } catch (IOException | ArrayIndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("malformed question or answer about members: " + e.getMessage(), e);
+            throw new IllegalArgumentException("malformed query or response about members: " + e.getMessage(), e);
         }
     }
 

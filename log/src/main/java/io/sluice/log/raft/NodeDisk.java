@@ -63,8 +63,8 @@ final class NodeDisk implements Closeable {
             files.delete(second);
         } catch (IOException | UnsupportedOperationException e) {
             // The cause is omitted, because the command line shows only the innermost message.
-            throw new IOException("snapshots need hard links, and none can be made in " + folder + " (" + e.getMessage()
-                    + "): put the data folder on a file system such as ext4, XFS, APFS or NTFS");
+            throw new IOException("snapshots need hard links, and none can be created in " + folder + " (" + e.getMessage()
+                    + "): put the data directory on a file system such as ext4, XFS, APFS or NTFS");
         } finally {
             files.delete(first);
         }
@@ -107,7 +107,7 @@ final class NodeDisk implements Closeable {
                 shrink();
             }
         } catch (RuntimeException e) {
-            LOG.warn("the disk space of {} could not be looked after", folder, e);
+            LOG.warn("the disk space of {} could not be managed", folder, e);
         }
     }
 

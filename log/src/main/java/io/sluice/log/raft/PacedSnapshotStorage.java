@@ -55,7 +55,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
                 FileUtils.forceDelete(temporary.toFile());
             }
         } catch (IOException e) {
-            LOG.error("cannot delete the rest of a snapshot, {}", temporary, e);
+            LOG.error("cannot delete the incomplete snapshot {}", temporary, e);
             return false;
         }
         return super.init(none);
@@ -80,7 +80,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
             // JRaft's copier expects this folder to exist: it links the segments that this replica already has there.
             Files.createDirectories(temporary.resolve(PinnedSegments.FOLDER));
         } catch (IOException e) {
-            LOG.error("cannot make the folder for a snapshot, {}", temporary, e);
+            LOG.error("cannot create the snapshot directory {}", temporary, e);
             return null;
         }
         return writer.init(null) ? writer : null;

@@ -199,7 +199,7 @@ public final class RaftLogNode implements LogNode {
 
     private ReplicaFile replicaFile(String log) {
         if (!log.matches("[A-Za-z0-9_-]{1,64}")) {
-            throw new IllegalArgumentException("'" + log + "' is no name of a log");
+            throw new IllegalArgumentException("'" + log + "' is not a valid name of a log");
         }
         return new ReplicaFile(disk.files(), options.dataFolder().resolve(log));
     }
@@ -392,7 +392,7 @@ public final class RaftLogNode implements LogNode {
             delete(gone);
             Files.move(folder, gone);
             delete(gone);
-            LOG.info("log {} is held by others now; its folder here is deleted", name);
+            LOG.info("log {} has moved to other nodes; its directory on this node is deleted", name);
         }
     }
 

@@ -204,9 +204,9 @@ final class RaftMembership implements LogMembership {
         if (alive.size() < majority) {
             throw new MembershipException(
                     Reason.WOULD_LOSE_MAJORITY,
-                    "without node " + gone + " log " + log + " would be held by " + members(remaining)
+                    "without node " + gone + " log " + log + " would have the voters " + members(remaining)
                             + ", of which only " + members(alive)
-                            + " answer: no majority. Start the others first, or add a node");
+                            + " respond, which is not a majority. Start the others first, or add a node");
         }
         // For one election timeout, a new leader treats all replicas as alive, including a predecessor that has died.
         PeerId own = node.getNodeId().getPeerId();
@@ -265,7 +265,7 @@ final class RaftMembership implements LogMembership {
         late.completeOnTimeout(null, CHANGE_TIMEOUT_S, TimeUnit.SECONDS);
         var unused = late.thenRun(() -> done.completeExceptionally(new MembershipException(
                 Reason.TIMEOUT,
-                what + " in log " + log + " was not through after " + CHANGE_TIMEOUT_S + " s; it may still happen")));
+                what + " in log " + log + " did not finish within " + CHANGE_TIMEOUT_S + " s; it may still happen")));
         return done.whenComplete((none, failure) -> late.cancel(false));
     }
 
@@ -301,7 +301,7 @@ final class RaftMembership implements LogMembership {
                     new MembershipException(Reason.NOT_LEADER, "log " + log + " is no longer led by this node"));
         } catch (IllegalArgumentException refused) {
             return CompletableFuture.failedFuture(new MembershipException(
-                    Reason.FAILED, "log " + log + " does not take this change: " + refused.getMessage()));
+                    Reason.FAILED, "log " + log + " refuses this change: " + refused.getMessage()));
         }
     }
 }

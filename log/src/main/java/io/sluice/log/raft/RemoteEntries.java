@@ -63,7 +63,7 @@ final class RemoteEntries implements AutoCloseable {
             // An entry beyond the last one may not be in its file yet.
             LogRecord record =
                     store == null || request.getOffset() > store.lastIndex() ? null : store.read(request.getOffset());
-            return record == null ? refusal("entry " + request.getOffset() + " is not held") : encode(record);
+            return record == null ? refusal("entry " + request.getOffset() + " is not on this node") : encode(record);
         } catch (IOException e) {
             LOG.warn("another node asked for an entry that cannot be read: {}", e.getMessage());
             return refusal(String.valueOf(e.getMessage()));

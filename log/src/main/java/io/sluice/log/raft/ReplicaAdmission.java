@@ -59,7 +59,7 @@ final class ReplicaAdmission {
         if (!known || newest > candidate.incarnation()) {
             String why = known
                     ? "its incarnation " + newest + " came after " + candidate.incarnation()
-                            + ": this folder was replaced by another one"
+                            + ": this data directory was replaced by another one"
                     : "it is not a member of the group";
             return new Answer(own, Verdict.REFUSED, why, now);
         }

@@ -100,7 +100,7 @@ final class ReplicaFile {
 
     private IOException lost(String what) {
         return new IOException("the replica in " + folder + " has lost " + what
-                + ": it must not vote again under its old identity. Move the folder away and start with --replace");
+                + ": it must not vote again under its old identity. Move the directory away and start with --replace");
     }
 
     /** Makes an empty folder a member under the first incarnation. */

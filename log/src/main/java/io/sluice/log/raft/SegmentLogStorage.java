@@ -214,7 +214,7 @@ final class SegmentLogStorage implements LogStorage {
 
     @Override
     public boolean reset(long nextLogIndex) {
-        LOG.warn("the log is reset to go on at entry {} after a snapshot from the leader", nextLogIndex);
+        LOG.warn("the log is reset to continue at entry {} after a snapshot from the leader", nextLogIndex);
         boolean moved = change(() -> store.reset(nextLogIndex, owner.appliedEntryIndex()));
         owner.truncatedPrefix();
         return moved;

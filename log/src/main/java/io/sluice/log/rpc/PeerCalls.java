@@ -89,7 +89,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
         ByteString asked = question.getValue();
         int length = asked.isEmpty() ? -1 : asked.byteAt(0);
         if (length <= 0 || length >= asked.size()) {
-            throw new IllegalArgumentException("a question that names no asker");
+            throw new IllegalArgumentException("the query does not name its sender");
         }
         return asked.substring(1, 1 + length).toStringUtf8();
     }
@@ -130,7 +130,7 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
             if (result instanceof BytesValue answer) {
                 future.complete(answer.getValue());
             } else {
-                future.completeExceptionally(failure == null ? new RemotingException("no answer") : failure);
+                future.completeExceptionally(failure == null ? new RemotingException("no response") : failure);
             }
         }
     }

@@ -35,11 +35,11 @@ record PeerIdentity(String nodeId) {
                     : "";
             if (nodeId.isEmpty()) {
                 throw new RefusedPeerException(
-                        Reason.IDENTITY, "its certificate names no node (./sluice ca issue makes one that does)");
+                        Reason.IDENTITY, "its certificate names no node (./sluice ca issue creates one that does)");
             }
             return new PeerIdentity(nodeId);
         } catch (SSLPeerUnverifiedException none) {
-            throw new RefusedPeerException(Reason.TLS, "it showed no certificate");
+            throw new RefusedPeerException(Reason.TLS, "it presented no certificate");
         }
     }
 

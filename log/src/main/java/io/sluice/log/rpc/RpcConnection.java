@@ -64,7 +64,7 @@ final class RpcConnection {
                 .vertx()
                 .setTimer(
                         Math.max(1, timeoutMs),
-                        none -> finish(id, null, new InvokeTimeoutException("no answer within " + timeoutMs + " ms")));
+                        none -> finish(id, null, new InvokeTimeoutException("no response within " + timeoutMs + " ms")));
         waiting.put(id, new Waiting(callback, timer, lastIndex(request)));
         if (closed) {
             finish(id, null, new RemotingException("connection closed"));
@@ -115,7 +115,7 @@ final class RpcConnection {
         if (waiting.isEmpty()) {
             heardNs = nowNs;
         } else if (nowNs - heardNs > SILENCE_NS && !closed) {
-            LOG.warn("{} has answered nothing for {} s: connecting anew", socket.remoteAddress(), SILENCE_S);
+            LOG.warn("{} has not responded for {} s: reconnecting", socket.remoteAddress(), SILENCE_S);
             close();
         }
     }
@@ -142,7 +142,7 @@ final class RpcConnection {
         try {
             callback.executor().execute(() -> callback.complete(answer, failure));
         } catch (RejectedExecutionException closing) {
-            LOG.debug("an answer came while the node closes");
+            LOG.debug("a response arrived while the node closes");
         }
     }
 

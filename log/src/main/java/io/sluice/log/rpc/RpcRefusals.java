@@ -27,7 +27,7 @@ public final class RpcRefusals {
                     reason,
                     meters.counter(
                             "sluice.raft.refused",
-                            "Raft connections refused or closed for what came over them",
+                            "Raft connections refused or closed because of the peer's input",
                             "reason",
                             reason.name().toLowerCase(Locale.ROOT)));
         }

@@ -105,7 +105,7 @@ final class VertxRpcClient implements RpcClient {
         try {
             return answer.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new InvokeTimeoutException(endpoint + " did not answer within " + timeoutMs + " ms");
+            throw new InvokeTimeoutException(endpoint + " did not respond within " + timeoutMs + " ms");
         } catch (ExecutionException e) {
             throw new RemotingException(e.getCause());
         }
@@ -223,7 +223,7 @@ final class VertxRpcClient implements RpcClient {
             if (failure == null && result != null) {
                 future.complete(result);
             } else {
-                future.completeExceptionally(failure == null ? new RemotingException("no answer") : failure);
+                future.completeExceptionally(failure == null ? new RemotingException("no response") : failure);
             }
         }
 

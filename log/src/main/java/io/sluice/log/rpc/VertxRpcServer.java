@@ -130,7 +130,7 @@ public final class VertxRpcServer implements RpcServer {
     /** Ignores the listener. JRaft would discard the state of a peer that may already have a new connection. */
     @Override
     public void registerConnectionClosedEventListener(ConnectionClosedEventListener listener) {
-        LOG.debug("{} is not told of closed connections", listener);
+        LOG.debug("{} is not notified of closed connections", listener);
     }
 
     @Override
@@ -226,7 +226,7 @@ public final class VertxRpcServer implements RpcServer {
             }
             run(processor, frame.message(), context);
         } catch (RejectedExecutionException busy) {
-            LOG.warn("a Raft request is refused, its executor is full or closing; the peer asks again");
+            LOG.warn("a Raft request is refused because its executor is full or closing; the peer will retry");
             context.refuse(RaftError.EBUSY, "the node is busy or closing");
         }
     }

@@ -178,7 +178,7 @@ final class Segment {
     private OffsetIndex scanPoints() throws IOException {
         SegmentScanner.Result found = new SegmentScanner(file(), header).scan();
         if (!found.sealed() && found.endOffset() != SegmentTrailer.sealOffset(file(), header)) {
-            throw new DamagedLogException(path.toString(), found.endOffset(), "a record is not there as written");
+            throw new DamagedLogException(path.toString(), found.endOffset(), "a record is missing or corrupt");
         }
         scanned = true;
         return found.content().offsets;
@@ -220,7 +220,7 @@ final class Segment {
                 return new LogRecord(index, found.term(), found.type(), body);
             }
             if (fresh && window.startsAt(this, at)) {
-                throw new DamagedLogException(path.toString(), at, "entry " + index + " is not there as written");
+                throw new DamagedLogException(path.toString(), at, "entry " + index + " is missing or corrupt");
             }
             window.load(this, at);
             fresh = true;

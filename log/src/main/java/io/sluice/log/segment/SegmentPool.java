@@ -126,7 +126,7 @@ final class SegmentPool {
             file.force();
         } catch (IOException e) {
             throw new IOException(
-                    "cannot make a segment of " + segmentBytes + " bytes in " + directory + " ("
+                    "cannot create a segment of " + segmentBytes + " bytes in " + directory + " ("
                             + files.freeBytes(directory) + " bytes free)",
                     e);
         }

@@ -97,7 +97,7 @@ final class SegmentRecovery {
             throw new DamagedLogException(
                     path.toString(),
                     found.damagedAt(),
-                    "a record that had been forced to disk is not there as written");
+                    "a record that had been fsynced is missing or corrupt");
         }
         if (!found.sealed() && !isLast) {
             throw new DamagedLogException(

@@ -171,7 +171,7 @@ public final class SegmentStore implements AutoCloseable {
 
     private SegmentWriter writerFor(int bodyLength) throws IOException {
         if (bodyLength > options.maxBodyBytes()) {
-            throw new IllegalArgumentException("entry of " + bodyLength + " bytes; a segment takes at most "
+            throw new IllegalArgumentException("entry of " + bodyLength + " bytes; a segment fits at most "
                     + options.maxBodyBytes() + ": raise log.segmentBytes");
         }
         SegmentWriter current = writer;
@@ -435,7 +435,7 @@ public final class SegmentStore implements AutoCloseable {
 
     private void change(Change change) throws IOException {
         if (failure != null) {
-            throw new IOException("the log in " + directory + " takes nothing after: " + failure.getMessage(), failure);
+            throw new IOException("the log in " + directory + " has stopped after: " + failure.getMessage(), failure);
         }
         try {
             change.run();

@@ -63,7 +63,7 @@ public final class SegmentVerifier {
             SegmentScanner.Result found = new SegmentScanner(file, segment.header).scan();
             entries += found.entries();
             if (!found.sealed()) {
-                throw new DamagedLogException(path.toString(), found.endOffset(), "a record is not there as written");
+                throw new DamagedLogException(path.toString(), found.endOffset(), "a record is missing or corrupt");
             }
         }
     }
@@ -72,7 +72,7 @@ public final class SegmentVerifier {
         SegmentHeader header = SegmentHeader.read(file, path);
         if (files.sizeBytes(path) != header.sizeBytes()) {
             throw new DamagedLogException(
-                    path.toString(), files.sizeBytes(path), "the file is not of its size, " + header.sizeBytes());
+                    path.toString(), files.sizeBytes(path), "the file's size should be " + header.sizeBytes());
         }
         SegmentScanner.Result found = new SegmentScanner(file, header).scan();
         boolean damaged = found.damagedAt() >= 0 || (!found.sealed() && !isLast);
@@ -84,7 +84,7 @@ public final class SegmentVerifier {
             throw new DamagedLogException(
                     path.toString(),
                     found.endOffset(),
-                    "a record that had been forced to disk is not there as written");
+                    "a record that had been fsynced is missing or corrupt");
         }
         tornBytes += found.tornBytes();
     }

@@ -117,7 +117,7 @@ final class SnapshotSegments {
             SegmentScanner.Result found = new SegmentScanner(file, SegmentHeader.read(file, source)).scan();
             if (!found.sealed()) {
                 throw new DamagedLogException(
-                        source.toString(), found.endOffset(), "a record is not there as its first owner wrote it");
+                        source.toString(), found.endOffset(), "a record of the snapshot is missing or corrupt");
             }
         }
         Path path = directory.resolve(InstalledName.of(segment));
@@ -149,7 +149,7 @@ final class SnapshotSegments {
             }
             content.offsets.cut(bounds.lastIndex());
             if (!content.offsets.contains(bounds.firstIndex()) || !content.offsets.contains(bounds.lastIndex())) {
-                throw new DamagedLogException(path.toString(), 0, "it does not hold the entries of its name");
+                throw new DamagedLogException(path.toString(), 0, "it lacks the entries that its name lists");
             }
             Segment segment = new Segment(files, openSegments, path, header, file, content);
             segment.setSealed();

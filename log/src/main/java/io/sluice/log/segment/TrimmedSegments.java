@@ -52,7 +52,7 @@ public final class TrimmedSegments {
     private static SegmentScanner.Result scan(LogFile file, Path path) throws IOException {
         SegmentScanner.Result found = new SegmentScanner(file, SegmentHeader.read(file, path)).scan();
         if (!found.sealed()) {
-            throw new DamagedLogException(path.toString(), found.endOffset(), "a record is not there as written");
+            throw new DamagedLogException(path.toString(), found.endOffset(), "a record is missing or corrupt");
         }
         return found;
     }

@@ -126,7 +126,7 @@ final class DiskFileLayer implements FileLayer {
         }
         if (lock == null) {
             channel.close();
-            throw new IOException("data folder " + directory + " is in use by another node; stop it first");
+            throw new IOException("data directory " + directory + " is in use by another node; stop it first");
         }
         return channel;
     }

@@ -133,13 +133,13 @@ final class MutualTlsTest {
     void aNodeOfAnotherAuthorityIsRefused() throws Exception {
         TestTls other = TestTls.authority();
         X509Bundle own = other.issue("n3");
-        assertKeptOut(comesBack(other.server(own), tls.client(own)), "not of our CA");
+        assertKeptOut(comesBack(other.server(own), tls.client(own)), "not issued by our CA");
     }
 
     @Test
     void aNodeThatShowsNoCertificateIsRefused() throws Exception {
         X509Bundle own = TestTls.authority().issue("n3");
-        assertKeptOut(comesBack(tls.server(own), tls.anonymous()), "showed no certificate");
+        assertKeptOut(comesBack(tls.server(own), tls.anonymous()), "presented no certificate");
     }
 
     @Test
@@ -196,6 +196,6 @@ final class MutualTlsTest {
         X509Bundle own = tls.issue("n3");
         assertThatThrownBy(() -> start("n3", false, tls.server(own), new NetClientOptions()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("both sides");
+                .hasMessageContaining("must be mutual");
     }
 }

@@ -99,7 +99,7 @@ final class SegmentStoreTest {
         append(2, 100);
         files.crashAfter(1);
         assertThatThrownBy(() -> append(3, 2000)).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> append(1, 10)).hasMessageContaining("takes nothing after");
+        assertThatThrownBy(() -> append(1, 10)).hasMessageContaining("has stopped after");
         files.crash();
 
         assertThat(verify().damage()).isEmpty();
