@@ -111,7 +111,7 @@ final class AddressToQueue {
         return loop.submit(() -> registration == null ? Future.<Void>succeededFuture() : registration.unregister())
                 .exceptionally(busClosed -> null)
                 .thenCompose(unregistered -> publisher.closing())
-                .exceptionally(toldToItsSender -> null)
+                .exceptionally(reportedToSender -> null)
                 .thenCompose(closed -> {
                     loop.run(this::report);
                     return loop.passed();

@@ -10,11 +10,11 @@ import java.util.concurrent.locks.Lock;
 final class CallbackRunner {
     private final Callbacks threads;
     private final SerialExecutor callbacks;
-    private final Standstill standstill = new Standstill();
+    private final StallDetector stall = new StallDetector();
     private final Lock lock;
     private final Condition progress;
     private long taken;
-    private long told;
+    private long returnedCount;
 
     CallbackRunner(Callbacks threads, boolean onEventLoop, Lock lock, Condition progress) {
         this.threads = threads;
@@ -33,12 +33,12 @@ final class CallbackRunner {
      * returns whether no message is pending. Needs the lock.
      */
     boolean isDone(int pending) {
-        return callbacks.isCurrent() ? pending == 0 : told == taken;
+        return callbacks.isCurrent() ? pending == 0 : returnedCount == taken;
     }
 
     /** Returns whether {@code count} callbacks have returned. Inside a callback it is always true. Needs the lock. */
-    boolean hasTold(long count) {
-        return callbacks.isCurrent() || told >= count;
+    boolean haveReturned(long count) {
+        return callbacks.isCurrent() || returnedCount >= count;
     }
 
     /** Returns the number of messages that were accepted so far. Needs the lock. */
@@ -47,16 +47,16 @@ final class CallbackRunner {
     }
 
     /** Schedules the callbacks of these outcomes. Must be called without the lock. */
-    void tell(DueCallbacks outcomes) {
+    void schedule(DueCallbacks outcomes) {
         if (outcomes.count() > 0) {
-            standstill.ended();
+            stall.ended();
             callbacks.execute(() -> run(outcomes));
         }
     }
 
     /** Reports the rejection to the client's listener, if the server has stored no message for a while. */
-    void tellOfStandstill(Reject last) {
-        if (standstill.goesOn(System.nanoTime())) {
+    void reportStall(Reject last) {
+        if (stall.shouldReport(System.nanoTime())) {
             threads.error(new SluiceException(last.code(), last.message()));
         }
     }
@@ -72,7 +72,7 @@ final class CallbackRunner {
     private void count(int returned) {
         lock.lock();
         try {
-            told += returned;
+            returnedCount += returned;
             progress.signalAll();
         } finally {
             lock.unlock();

@@ -51,18 +51,18 @@ final class Callbacks implements AutoCloseable {
 
     void error(Throwable failure) {
         LOG.debug("Reported to the listener", failure);
-        tell(() -> listener.onError(failure));
+        callListener(() -> listener.onError(failure));
     }
 
     void state(ClientState state) {
-        tell(() -> listener.onStateChange(state));
+        callListener(() -> listener.onStateChange(state));
     }
 
     void throttled(ClientListener.Throttle throttle) {
-        tell(() -> listener.onThrottled(throttle));
+        callListener(() -> listener.onThrottled(throttle));
     }
 
-    private void tell(Runnable call) {
+    private void callListener(Runnable call) {
         // Avoid starting a thread for nothing: after a node's restart, all clients of a process get here at once.
         if (listener != ClientListener.NONE) {
             listenerCalls.execute(call);

@@ -44,7 +44,7 @@ public final class Checkpoint implements AutoCloseable {
     private final BlockingQueue<Delivery> arrivals = new LinkedBlockingQueue<>();
     private final Consumer consumer;
     private final CompletableFuture<Void> ended;
-    private @Nullable Delivery held;
+    private @Nullable Delivery ownedValue;
     private @Nullable Delivery acked;
     private @Nullable CompletableFuture<Confirmation> outcome;
 
@@ -175,7 +175,7 @@ public final class Checkpoint implements AutoCloseable {
                         "checkpoint " + id + " did not arrive from " + queue
                                 + ": that must be a state queue that is not paused, and was not purged or deleted");
             }
-            checkpoint.held = first;
+            checkpoint.ownedValue = first;
             checkpoint.stored = new String(first.body(), StandardCharsets.UTF_8);
             return checkpoint;
         } catch (RuntimeException | InterruptedException e) {
@@ -195,7 +195,7 @@ public final class Checkpoint implements AutoCloseable {
      * @param transaction from {@link SluiceClient#transaction} of the same client; it may be empty
      */
     public void commit(Transaction transaction, String value) {
-        Delivery current = held;
+        Delivery current = ownedValue;
         if (current == null) {
             throw new IllegalStateException("the last commit is not confirmed: await it, or open the checkpoint again");
         }
@@ -205,7 +205,7 @@ public final class Checkpoint implements AutoCloseable {
                 .publish(queue, Message.of(next).withKey(id))
                 .commit();
         acked = current;
-        held = null;
+        ownedValue = null;
         stored = next;
     }
 
@@ -214,7 +214,7 @@ public final class Checkpoint implements AutoCloseable {
      * because of a limit or a permission. The checkpoint then has its former value, and need not be opened again.
      */
     public boolean isHeld() {
-        return held != null;
+        return ownedValue != null;
     }
 
     /** Waits until the last commit is on disk. */
@@ -226,7 +226,7 @@ public final class Checkpoint implements AutoCloseable {
             confirm(client, outcome);
         } catch (SluiceException e) {
             if (acked != null && REFUSALS.contains(e.code())) {
-                held = acked;
+                ownedValue = acked;
                 stored = new String(acked.body(), StandardCharsets.UTF_8);
                 outcome = null;
             }
@@ -237,12 +237,12 @@ public final class Checkpoint implements AutoCloseable {
         if (next == null || !new String(next.body(), StandardCharsets.UTF_8).equals(stored)) {
             throw new SluiceException(ErrorCode.CONFLICT, "this client no longer owns checkpoint " + id);
         }
-        held = next;
+        ownedValue = next;
         outcome = null;
     }
 
     private @Nullable Delivery next() throws InterruptedException {
-        WaitTimer.Wait wait = client.session().patience().begin(WAIT_MS, WaitTimer.Awaited.DELIVERY);
+        WaitTimer.Wait wait = client.session().waitTimer().begin(WAIT_MS, WaitTimer.Awaited.DELIVERY);
         while (wait.stepMs() > 0) {
             Delivery next = arrivals.poll(POLL_MS, TimeUnit.MILLISECONDS);
             if (next != null) {
@@ -257,7 +257,7 @@ public final class Checkpoint implements AutoCloseable {
     private static void confirm(SluiceClient client, CompletableFuture<Confirmation> outcome)
             throws InterruptedException {
         try {
-            client.session().patience().limit(outcome, WAIT_MS).get();
+            client.session().waitTimer().limit(outcome, WAIT_MS).get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException late) {
                 throw new SluiceException(ErrorCode.UNAVAILABLE, "no confirm " + late.getMessage());

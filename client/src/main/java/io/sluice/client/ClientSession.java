@@ -53,7 +53,7 @@ final class ClientSession {
     private final Vertx vertx;
     private final Context loop;
     private final Callbacks callbacks;
-    private final WaitTimer patience;
+    private final WaitTimer waitTimer;
     private final Dialer dialer;
     private final NodeRotation endpoints;
     private final JitteredBackoff backoff;
@@ -79,8 +79,8 @@ final class ClientSession {
     private volatile long features;
     private volatile int maxMessageBytes = Integer.MAX_VALUE;
 
-    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks, WaitTimer patience) {
-        this.patience = patience;
+    ClientSession(ClientOptions options, Vertx vertx, Context loop, Callbacks callbacks, WaitTimer waitTimer) {
+        this.waitTimer = waitTimer;
         this.options = options;
         this.vertx = vertx;
         this.loop = loop;
@@ -144,8 +144,8 @@ final class ClientSession {
     }
 
     /** Any thread. */
-    WaitTimer patience() {
-        return patience;
+    WaitTimer waitTimer() {
+        return waitTimer;
     }
 
     Router router() {
@@ -362,7 +362,7 @@ final class ClientSession {
             case GOAWAY -> goAway((GoAway) frame);
             case LEADER_HINT -> follow((LeaderHint) frame);
             case THROTTLED -> throttled((Throttled) frame);
-            case HELD -> patience.held(((Held) frame).limit(), ((Held) frame).scope(), 0);
+            case HELD -> waitTimer.held(((Held) frame).limit(), ((Held) frame).scope(), 0);
             case HEARTBEAT, CONNECTED -> {}
             case CLOSED -> lost("the server closed the session");
             default -> router.route(frame);
@@ -377,7 +377,7 @@ final class ClientSession {
     }
 
     private void refused(Failure failure) {
-        patience.refused(failure.message(), failure.retryAfterMs());
+        waitTimer.refused(failure.message(), failure.retryAfterMs());
         PendingRequest request = requests.remove(failure.requestId());
         if (request != null) {
             request.refused().accept(failure);
@@ -390,7 +390,7 @@ final class ClientSession {
 
     private void throttled(Throttled frame) {
         if (frame.waitMs() > 0) {
-            patience.held(frame.limit(), frame.scope(), has(Features.HOLDS) ? 0 : frame.waitMs());
+            waitTimer.held(frame.limit(), frame.scope(), has(Features.HOLDS) ? 0 : frame.waitMs());
         }
         callbacks.throttled(new ClientListener.Throttle(
                 frame.limit(), frame.scope(), frame.waitMs(), frame.tokensLeft(), frame.perSecond()));
@@ -475,7 +475,7 @@ final class ClientSession {
         link = null;
         old.close();
         vertx.cancelTimer(heartbeatTimer);
-        patience.disconnected();
+        waitTimer.disconnected();
         requests.clear();
         router.clear();
         new ArrayList<>(channels).forEach(Channel::disconnected);

@@ -23,7 +23,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     private final DeliveryFlow flow;
     private final Function<VertxDelivery, Future<?>> work;
     /** The message keys with running work, and the messages that wait for each. */
-    private final Map<String, Line> lines = new HashMap<>();
+    private final Map<String, KeyQueue> queues = new HashMap<>();
 
     ConcurrentWork(CallerContext owner, DeliveryFlow flow, Function<VertxDelivery, Future<?>> work) {
         this.owner = owner;
@@ -49,28 +49,28 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
     /** Returns whether the work on the message may start now. Otherwise the message is queued or released. */
     private synchronized boolean enter(String key, VertxDelivery message) {
-        if (message.wentBack()) {
-            message.letGo();
+        if (message.wasRequeuedWithKey()) {
+            message.releaseUnseen();
             return false;
         }
-        Line line = key.isEmpty() ? null : lines.putIfAbsent(key, new Line());
-        if (line == null) {
+        KeyQueue queue = key.isEmpty() ? null : queues.putIfAbsent(key, new KeyQueue());
+        if (queue == null) {
             return true;
         }
-        line.dropStale();
+        queue.dropStale();
         message.delivery().waitForKey();
-        line.add(message);
+        queue.add(message);
         // The server cannot have so many messages checked out to this consumer, so it has requeued the oldest without
         // notice. Dropping only those would leave a gap. So all waiting messages of the key are released, and
         // redelivered from the first.
-        if (flow.consumer().channel().exceedsPrefetchTwice(line.messages.size() - 1, line.bytesBetweenEnds())) {
-            flow.releaseTogether(line.takeAll());
+        if (flow.consumer().channel().exceedsPrefetchTwice(queue.messages.size() - 1, queue.bytesBetweenEnds())) {
+            flow.releaseTogether(queue.takeAll());
         }
         return false;
     }
 
     private void begin(String key, VertxDelivery message) {
-        message.onReturn(returning -> giveBack(key, returning));
+        message.onReturn(returning -> requeue(key, returning));
         Future<?> outcome = flow.isStopped() || !message.delivery().start() ? skip(message) : apply(message);
         outcome.onComplete(result -> {
             message.finish(result.succeeded());
@@ -87,7 +87,7 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     }
 
     private static Future<?> skip(VertxDelivery message) {
-        message.letGo();
+        message.releaseUnseen();
         return Future.succeededFuture();
     }
 
@@ -100,12 +100,12 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
     }
 
     private synchronized @Nullable VertxDelivery next(String key) {
-        Line line = lines.get(key);
-        if (line == null || line.messages.isEmpty()) {
-            lines.remove(key);
+        KeyQueue queue = queues.get(key);
+        if (queue == null || queue.messages.isEmpty()) {
+            queues.remove(key);
             return null;
         }
-        return line.take();
+        return queue.take();
     }
 
     /**
@@ -113,16 +113,16 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
      * it. Messages of a newer subscription stay. The lock blocks further deliveries until the stale messages are
      * marked.
      */
-    private synchronized void giveBack(String key, Runnable returning) {
+    private synchronized void requeue(String key, Runnable returning) {
         returning.run();
-        Line line = lines.get(key);
-        if (line != null) {
-            line.dropStale();
+        KeyQueue queue = queues.get(key);
+        if (queue != null) {
+            queue.dropStale();
         }
     }
 
     /** The messages that wait for the work on one message key. */
-    private static final class Line {
+    private static final class KeyQueue {
         final ArrayDeque<VertxDelivery> messages = new ArrayDeque<>(0);
         private long bytes;
 
@@ -150,13 +150,13 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
         void dropStale() {
             while (beginsWithStale()) {
-                take().letGo();
+                take().releaseUnseen();
             }
         }
 
         private boolean beginsWithStale() {
             VertxDelivery first = messages.peek();
-            return first != null && (first.wentBack() || !first.isHeld());
+            return first != null && (first.wasRequeuedWithKey() || !first.isCheckedOut());
         }
     }
 }

@@ -32,7 +32,7 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerChannel channel;
     private final HandlerRunner dispatcher;
     private final SerialExecutor executor;
-    private final ReturnedKeys returnedKeys;
+    private final RequeuedKeys requeuedKeys;
     private final OpenDeliveries open = new OpenDeliveries();
     private final boolean autoAck;
     private final Map<Object, CompletableFuture<?>> commits = new ConcurrentHashMap<>();
@@ -58,7 +58,7 @@ public final class Consumer implements AutoCloseable {
                 session.options().maxFrameBytes());
         Inbox used = inbox == null ? new SerialInbox(this, session, dispatcher, executor) : inbox;
         this.channel = new ConsumerChannel(session, queue, options, settlements, new Events(used));
-        this.returnedKeys = new ReturnedKeys();
+        this.requeuedKeys = new RequeuedKeys();
         this.ended = channel.ended();
     }
 
@@ -67,7 +67,7 @@ public final class Consumer implements AutoCloseable {
     }
 
     /** Returns whether this consumer can still settle the run's messages. If not, the server redelivers them. */
-    boolean holds(DeliveredRun run) {
+    boolean isCheckedOut(DeliveredRun run) {
         return settlements.isCurrent(run.generation());
     }
 
@@ -223,14 +223,14 @@ public final class Consumer implements AutoCloseable {
 
     /** Unsubscribes after the transactions in flight, because UNSUBSCRIBE would overtake them and make them fail. */
     private CompletableFuture<Void> closeAfterCommits() {
-        return session.patience()
+        return session.waitTimer()
                 .limit(CompletableFuture.allOf(commits.values().toArray(new CompletableFuture<?>[0])), COMMIT_WAIT_MS)
-                .exceptionally(toldElsewhere -> null)
+                .exceptionally(reportedElsewhere -> null)
                 .whenComplete((done, failure) -> session.onLoop(channel::close));
     }
 
-    WaitTimer patience() {
-        return session.patience();
+    WaitTimer waitTimer() {
+        return session.waitTimer();
     }
 
     String queue() {
@@ -262,7 +262,7 @@ public final class Consumer implements AutoCloseable {
             }
             if (failure instanceof PublishRejectedException rejected
                     && rejected.code() == ErrorCode.CONFLICT
-                    && holds(batch.run())) {
+                    && isCheckedOut(batch.run())) {
                 batch.releaseUndecided();
             }
         });
@@ -270,7 +270,7 @@ public final class Consumer implements AutoCloseable {
 
     private void await(CompletableFuture<Void> future, WaitTimer.Awaited awaited) {
         try {
-            session.patience().begin(CLOSE_WAIT_MS, awaited).limit(future).get();
+            session.waitTimer().begin(CLOSE_WAIT_MS, awaited).limit(future).get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
@@ -307,15 +307,15 @@ public final class Consumer implements AutoCloseable {
     }
 
     /** Nacks, releases or discards a message. Has no effect if the application has settled the message already. */
-    void giveBack(Delivery delivery, Outcome outcome, long delayMs) {
-        giveBack(delivery, outcome, delayMs, outcome != Outcome.DISCARD && delivery.isHeld());
+    void nackMessage(Delivery delivery, Outcome outcome, long delayMs) {
+        nackMessage(delivery, outcome, delayMs, outcome != Outcome.DISCARD && delivery.isCheckedOut());
     }
 
     /**
      * @param withFollowers whether the later messages of the same message key are requeued too, if the queue has order
      *     by key
      */
-    private void giveBack(Delivery delivery, Outcome outcome, long delayMs, boolean withFollowers) {
+    private void nackMessage(Delivery delivery, Outcome outcome, long delayMs, boolean withFollowers) {
         long generation = delivery.generation();
         open.settled(generation, delivery.tag(), delivery.tag());
         LongConsumer applied = withFollowers ? returned(List.of(delivery)) : frame -> {};
@@ -334,12 +334,12 @@ public final class Consumer implements AutoCloseable {
             for (Delivery each : deliveries.subList(0, last)) {
                 nack(each.generation(), each.tag(), each.tag(), Outcome.RELEASE, 0);
             }
-            giveBack(deliveries.get(last), Outcome.RELEASE, 0);
+            nackMessage(deliveries.get(last), Outcome.RELEASE, 0);
         }
     }
 
     /** Nacks or releases those messages of the batch that the application has not settled. */
-    void giveBackUndecided(DeliveryBatch batch, Outcome outcome, long delayMs) {
+    void nackUnsettled(DeliveryBatch batch, Outcome outcome, long delayMs) {
         DeliveredRun run = batch.run();
         long lastTag = run.lastTag();
         open.settled(run.generation(), run.firstTag(), lastTag);
@@ -350,11 +350,11 @@ public final class Consumer implements AutoCloseable {
     }
 
     private LongConsumer returned(Iterable<Delivery> deliveries) {
-        return channel.ordersByKey() ? returnedKeys.returned(deliveries) : frame -> {};
+        return channel.ordersByKey() ? requeuedKeys.returned(deliveries) : frame -> {};
     }
 
-    ReturnedKeys returnedKeys() {
-        return returnedKeys;
+    RequeuedKeys requeuedKeys() {
+        return requeuedKeys;
     }
 
     /** Nacks or releases messages that must not reach a handler, such as damaged messages. */
@@ -401,13 +401,13 @@ public final class Consumer implements AutoCloseable {
         public void overdue(long generation, long tag) {
             inbox.pauseIfBusy();
             if (!dispatcher.hasBegun(generation, tag)) {
-                inbox.giveBackWaiting();
+                inbox.releaseBuffered();
             } else if (!channel.ordersByKey()) {
                 settlements.nackUndecided(generation, tag, tag, Outcome.REQUEUE, Nack.QUEUE_BACKOFF, frame -> {});
             } else {
                 Delivery late = open.takeOldest(generation, tag);
                 if (late != null) {
-                    giveBack(late, late.withdraw() ? Outcome.REQUEUE : Outcome.RELEASE, Nack.QUEUE_BACKOFF, true);
+                    nackMessage(late, late.withdraw() ? Outcome.REQUEUE : Outcome.RELEASE, Nack.QUEUE_BACKOFF, true);
                 }
             }
             channel.settle();

@@ -73,7 +73,7 @@ final class ConsumerChannel implements Channel {
 
     private java.util.function.Consumer<Boolean> activeListener = value -> {};
     private volatile boolean deleting;
-    private volatile @Nullable ConsumerClosed lastAnswer;
+    private volatile @Nullable ConsumerClosed deleteResponse;
 
     /** Receives the subscription's events, on the event loop. */
     interface Listener {
@@ -166,7 +166,7 @@ final class ConsumerChannel implements Channel {
         if (link == on) {
             attach(frame);
             settlements.resumed(handle).forEach(on::send);
-            leaveOrGoOn(on);
+            unsubscribeOrContinue(on);
         }
     }
 
@@ -181,7 +181,7 @@ final class ConsumerChannel implements Channel {
         }
         if (closing && !refusal.code().retryable()) {
             end(undelivered());
-        } else if (mayPass(refusal)) {
+        } else if (isTemporary(refusal)) {
             session.later(Math.max(backoff.nextMs(), refusal.retryAfterMs()), () -> resumeAgain(on));
         } else {
             resumable = false;
@@ -193,7 +193,7 @@ final class ConsumerChannel implements Channel {
      * Returns whether a refusal is temporary. An exceeded quota is, because for a while the quota still counts this
      * consumer on its previous node.
      */
-    private boolean mayPass(Failure refusal) {
+    private boolean isTemporary(Failure refusal) {
         if (refusal.code() == ErrorCode.QUOTA_EXCEEDED) {
             session.callbacks().error(new SluiceException(refusal.code(), refusal.message()));
             return true;
@@ -230,7 +230,7 @@ final class ConsumerChannel implements Channel {
             lasting = frame.lasting();
             aside = false;
             attach(frame);
-            leaveOrGoOn(on);
+            unsubscribeOrContinue(on);
             // Subscribing again after a failure must not move the subscription a second time.
             subscription = subscription.withSeek(false);
             subscribed.complete(null);
@@ -250,12 +250,12 @@ final class ConsumerChannel implements Channel {
         session.router().consumer(handle, this);
     }
 
-    private void leaveOrGoOn(Link on) {
+    private void unsubscribeOrContinue(Link on) {
         settle();
         if (closing) {
             on.send(new Unsubscribe(handle, deleting));
         } else if (stopped || limit >= 0) {
-            tellPrefetch();
+            sendPrefetch();
         }
         attached = true;
         listener.attached();
@@ -266,7 +266,7 @@ final class ConsumerChannel implements Channel {
             // The first subscription is retried only when it is throttled, and only as long as its caller waits.
             if (awaitsPlace(refusal)
                     || refusal.code() == ErrorCode.THROTTLED
-                    || subscribed.isDone() && mayPass(refusal)) {
+                    || subscribed.isDone() && isTemporary(refusal)) {
                 session.later(Math.max(backoff.nextMs(), refusal.retryAfterMs()), () -> resubscribe(on));
             } else {
                 end(new SluiceException(refusal.code(), refusal.message()));
@@ -303,7 +303,7 @@ final class ConsumerChannel implements Channel {
     void prefetch(int count, int bytes) {
         prefetchCount = new PrefetchCount(count);
         prefetchBytes = bytes;
-        tellPrefetch();
+        sendPrefetch();
     }
 
     /** Limits the prefetch to at most {@code count} messages, without changing the configured prefetch. */
@@ -314,7 +314,7 @@ final class ConsumerChannel implements Channel {
         }
         boolean returns = aside && limit == 0;
         limit = count;
-        tellPrefetch();
+        sendPrefetch();
         if (returns && link != null) {
             resubscribe(link);
         }
@@ -346,7 +346,7 @@ final class ConsumerChannel implements Channel {
         return count > 1 && (count >= 2L * prefetchCount.value() || (grantedBytes > 0 && bytes >= 2L * grantedBytes));
     }
 
-    private void tellPrefetch() {
+    private void sendPrefetch() {
         if (link != null && handle >= 0) {
             link.send(new SetPrefetch(handle, stopped ? 0 : wantedCount(), prefetchBytes));
         }
@@ -389,7 +389,7 @@ final class ConsumerChannel implements Channel {
         long nowNs = System.nanoTime();
         prefetchCount.acked(settledFrames, nowNs);
         if (prefetchCount.received(frame.count() - seenCount, nowNs)) {
-            tellPrefetch();
+            sendPrefetch();
         }
         listener.delivered(new DeliveredRun(
                 generation,
@@ -417,7 +417,7 @@ final class ConsumerChannel implements Channel {
     void stop(HandlerRunner.Begun begun) {
         if (!stopped && !ended.isDone()) {
             stopped = true;
-            tellPrefetch();
+            sendPrefetch();
             release(begun.generation() == generation ? begun.tag() + 1 : 1);
         }
     }
@@ -475,11 +475,11 @@ final class ConsumerChannel implements Channel {
         }
         closing = true;
         if (link != null && handle >= 0) {
-            leaveOrGoOn(link);
+            unsubscribeOrContinue(link);
         } else if (settlements.isEmpty()) {
             end(null);
         }
-        var unused = session.patience()
+        var unused = session.waitTimer()
                 .limit(ended, CLOSE_WAIT_MS)
                 .whenComplete((done, late) -> session.onLoop(() -> end(undelivered())));
     }
@@ -503,7 +503,7 @@ final class ConsumerChannel implements Channel {
      * @throws SluiceException unless the server has confirmed the deletion
      */
     void checkDeleted() {
-        ConsumerClosed answer = lastAnswer;
+        ConsumerClosed answer = deleteResponse;
         if (answer == null || answer.code().retryable()) {
             throw new SluiceException(
                     ErrorCode.UNAVAILABLE, "the subscription may still exist: subscribe and delete it again");
@@ -513,7 +513,7 @@ final class ConsumerChannel implements Channel {
     }
 
     void closed(ConsumerClosed frame) {
-        lastAnswer = deleting ? frame : null;
+        deleteResponse = deleting ? frame : null;
         Link on = link;
         dropHandle();
         resumable = false;

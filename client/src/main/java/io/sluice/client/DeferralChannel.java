@@ -160,7 +160,7 @@ final class DeferralChannel implements Channel {
     /** Returns a future that completes when all decisions so far have outcomes. It never fails. Any thread. */
     CompletableFuture<Void> decided() {
         return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
-                .exceptionally(toldElsewhere -> null);
+                .exceptionally(reportedElsewhere -> null);
     }
 
     private <T> CompletableFuture<T> ask(Function<Integer, Frame> frame, Function<Frame, T> reader) {

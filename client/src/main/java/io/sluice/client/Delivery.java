@@ -173,7 +173,7 @@ public final class Delivery {
 
     /** Reports that the message has failed. It is redelivered after the queue's back-off. */
     public void nack() {
-        giveBack(Outcome.REQUEUE, Nack.QUEUE_BACKOFF);
+        nackMessage(Outcome.REQUEUE, Nack.QUEUE_BACKOFF);
     }
 
     /**
@@ -181,7 +181,7 @@ public final class Delivery {
      * failure.
      */
     public void release() {
-        giveBack(Outcome.RELEASE, 0);
+        nackMessage(Outcome.RELEASE, 0);
     }
 
     /**
@@ -192,12 +192,12 @@ public final class Delivery {
      * @param delayMs the delay before the redelivery, or 0 for none
      */
     public void nack(boolean requeue, long delayMs) {
-        giveBack(requeue ? Outcome.REQUEUE : Outcome.DISCARD, Math.max(0, delayMs));
+        nackMessage(requeue ? Outcome.REQUEUE : Outcome.DISCARD, Math.max(0, delayMs));
     }
 
-    private void giveBack(Outcome outcome, long delayMs) {
+    private void nackMessage(Outcome outcome, long delayMs) {
         decided = true;
-        consumer.giveBack(this, outcome, delayMs);
+        consumer.nackMessage(this, outcome, delayMs);
     }
 
     /** Nacks the message after its handler threw, unless the handler had settled it. */
@@ -208,8 +208,8 @@ public final class Delivery {
     }
 
     /** Returns whether the message is still checked out to this consumer, so that a settlement has an effect. */
-    boolean isHeld() {
-        return consumer.holds(run) && !withdrawn;
+    boolean isCheckedOut() {
+        return consumer.isCheckedOut(run) && !withdrawn;
     }
 
     /** Marks that the message has left the inbox, but waits for the work on an earlier message of its message key. */
@@ -220,7 +220,7 @@ public final class Delivery {
     /** Ends the wait of {@link #waitForKey}. Returns whether the work on the message may start. */
     synchronized boolean start() {
         waitsForKey = false;
-        return isHeld();
+        return isCheckedOut();
     }
 
     /** Marks the message as requeued after an ack timeout. Returns whether the application has started it. */

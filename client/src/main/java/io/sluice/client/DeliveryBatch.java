@@ -47,7 +47,7 @@ public final class DeliveryBatch implements Iterable<Delivery> {
 
     /** Releases the messages that the application has not settled. This does not count as a failure. */
     void releaseUndecided() {
-        consumer.giveBackUndecided(this, Outcome.RELEASE, 0);
+        consumer.nackUnsettled(this, Outcome.RELEASE, 0);
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeliveryFlow implements Inbox {
     /** After dispatching for this long, the flow yields to the other tasks of the context. */
-    private static final long TURN_NS = 1_000_000;
+    private static final long SLICE_NS = 1_000_000;
 
     private final CallerContext owner;
     private final ClientSession session;
@@ -67,7 +67,7 @@ final class DeliveryFlow implements Inbox {
 
     @Override
     public synchronized void add(DeliveredRun run) {
-        while (!waiting.isEmpty() && !consumer.holds(waiting.getFirst())) {
+        while (!waiting.isEmpty() && !consumer.isCheckedOut(waiting.getFirst())) {
             take();
         }
         if (limit == 0) {
@@ -75,7 +75,7 @@ final class DeliveryFlow implements Inbox {
         } else if (!stopped) {
             if (!overfull && consumer.channel().exceedsPrefetchTwice(waitingCount, waitingBytes)) {
                 overfull = true;
-                tellLimit();
+                applyLimit();
             }
             waiting.add(run);
             count(run.count(), run.messages().limit());
@@ -91,18 +91,18 @@ final class DeliveryFlow implements Inbox {
 
     @Override
     public synchronized void pauseIfBusy() {
-        if (draining || !hasRoom()) {
+        if (draining || !hasCapacity()) {
             blocked = true;
             consumer.channel().limit(0);
         }
     }
 
     @Override
-    public synchronized void giveBackWaiting() {
+    public synchronized void releaseBuffered() {
         while (!waiting.isEmpty()) {
             DeliveredRun run = take();
-            if (consumer.holds(run)) {
-                consumer.giveBackUndecided(new DeliveryBatch(consumer, run), Outcome.RELEASE, 0);
+            if (consumer.isCheckedOut(run)) {
+                consumer.nackUnsettled(new DeliveryBatch(consumer, run), Outcome.RELEASE, 0);
             }
         }
     }
@@ -110,7 +110,7 @@ final class DeliveryFlow implements Inbox {
     /** Limits the prefetch. With 0, the buffered messages and those that still arrive are released. */
     synchronized void limit(int count) {
         limit = count;
-        tellLimit();
+        applyLimit();
         while (limit == 0 && !waiting.isEmpty()) {
             release(take());
         }
@@ -121,7 +121,7 @@ final class DeliveryFlow implements Inbox {
         session.onLoop(() -> consumer.channel().stepAside(placeTaken::handle));
     }
 
-    private void tellLimit() {
+    private void applyLimit() {
         int count = overfull || blocked ? 0 : limit;
         session.onLoop(() -> consumer.channel().limit(count));
     }
@@ -137,7 +137,7 @@ final class DeliveryFlow implements Inbox {
         waitingBytes += bytes;
         if (overfull && waitingCount == 0) {
             overfull = false;
-            tellLimit();
+            applyLimit();
         }
     }
 
@@ -193,17 +193,17 @@ final class DeliveryFlow implements Inbox {
     }
 
     private boolean mayDispatch() {
-        return hasRoom() && !waiting.isEmpty() && consumer.channel().isAttached();
+        return hasCapacity() && !waiting.isEmpty() && consumer.channel().isAttached();
     }
 
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
         return handler != null && demand > 0 && busyCount < maxBusyCount;
     }
 
     private void wake() {
-        if (blocked && !draining && hasRoom()) {
+        if (blocked && !draining && hasCapacity()) {
             blocked = false;
-            tellLimit();
+            applyLimit();
         }
         if (!draining && mayDispatch()) {
             draining = owner.run(this::drain);
@@ -221,7 +221,7 @@ final class DeliveryFlow implements Inbox {
                 if (!consumer.dispatch(next)) {
                     putBack(next);
                 }
-            } while (System.nanoTime() - beganNs < TURN_NS);
+            } while (System.nanoTime() - beganNs < SLICE_NS);
         } finally {
             synchronized (this) {
                 draining = false;

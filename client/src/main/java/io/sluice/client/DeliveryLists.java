@@ -12,17 +12,17 @@ import java.util.List;
  */
 final class DeliveryLists {
     private final Consumer consumer;
-    private final Taker taker;
+    private final Target target;
     private final Callbacks callbacks;
     private final boolean autoAck;
     private final List<Delivery> gathered = new ArrayList<>();
     private boolean flushIsDue;
 
-    record Taker(ListHandler handler, int maxCount) {}
+    record Target(ListHandler handler, int maxCount) {}
 
-    DeliveryLists(Consumer consumer, Taker taker, Callbacks callbacks, boolean autoAck) {
+    DeliveryLists(Consumer consumer, Target target, Callbacks callbacks, boolean autoAck) {
         this.consumer = consumer;
-        this.taker = taker;
+        this.target = target;
         this.callbacks = callbacks;
         this.autoAck = autoAck;
     }
@@ -39,7 +39,7 @@ final class DeliveryLists {
      * Flushes the current list if the next message needs its own. Call it before that message counts as started,
      * because this may run the handler.
      */
-    void makeWayFor(Delivery next) {
+    void flushIfNeededBefore(Delivery next) {
         if (goesAlone(next)) {
             flush();
         }
@@ -47,7 +47,7 @@ final class DeliveryLists {
 
     void add(Delivery delivery) {
         gathered.add(delivery);
-        if (goesAlone(delivery) || gathered.size() == taker.maxCount()) {
+        if (goesAlone(delivery) || gathered.size() == target.maxCount()) {
             flush();
         } else if (!flushIsDue) {
             flushIsDue = true;
@@ -59,23 +59,23 @@ final class DeliveryLists {
     }
 
     void flush() {
-        List<Delivery> held = new ArrayList<>();
+        List<Delivery> checkedOut = new ArrayList<>();
         for (Delivery delivery : gathered) {
-            if (consumer.returnedKeys().include(delivery)) {
+            if (consumer.requeuedKeys().isStale(delivery)) {
                 consumer.nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
-            } else if (delivery.isHeld()) {
-                held.add(delivery);
+            } else if (delivery.isCheckedOut()) {
+                checkedOut.add(delivery);
             }
         }
         gathered.clear();
-        if (!held.isEmpty()) {
-            handle(Collections.unmodifiableList(held));
+        if (!checkedOut.isEmpty()) {
+            handle(Collections.unmodifiableList(checkedOut));
         }
     }
 
     private void handle(List<Delivery> list) {
         try {
-            taker.handler().onDeliveries(list);
+            target.handler().onDeliveries(list);
             if (autoAck) {
                 list.forEach(Delivery::ack);
             }

@@ -42,12 +42,12 @@ final class HandlerRunner {
      * @param batch receives a whole run of first deliveries; if it is null, each message goes to {@code single}
      * @param lists receives all messages instead of the other two handlers, unless it is null
      */
-    record Handlers(DeliveryHandler single, @Nullable BatchHandler batch, DeliveryLists.@Nullable Taker lists) {
+    record Handlers(DeliveryHandler single, @Nullable BatchHandler batch, DeliveryLists.@Nullable Target lists) {
         static Handlers of(ListHandler handler, int maxCount) {
             return new Handlers(
                     delivery -> handler.onDeliveries(List.of(delivery)),
                     null,
-                    maxCount == 1 ? null : new DeliveryLists.Taker(handler, maxCount));
+                    maxCount == 1 ? null : new DeliveryLists.Target(handler, maxCount));
         }
 
         static Handlers of(DeliveryHandler handler) {
@@ -91,7 +91,7 @@ final class HandlerRunner {
     synchronized List<DeliveredRun> withdraw(Iterable<DeliveredRun> runs) {
         List<DeliveredRun> withdrawn = new ArrayList<>();
         for (DeliveredRun run : runs) {
-            if (!stopped && consumer.holds(run) && !hasBegun(run.generation(), run.lastTag())) {
+            if (!stopped && consumer.isCheckedOut(run) && !hasBegun(run.generation(), run.lastTag())) {
                 withdrawn.add(rest(run));
                 begun = new Begun(run.generation(), run.lastTag());
             }
@@ -107,7 +107,7 @@ final class HandlerRunner {
 
     /** Decides whether the run's messages up to this tag may start, and if so marks them as started. */
     private synchronized Start begin(DeliveredRun run, long lastTag) {
-        if (stopped || !consumer.holds(run) || hasBegun(run.generation(), lastTag)) {
+        if (stopped || !consumer.isCheckedOut(run) || hasBegun(run.generation(), lastTag)) {
             return Start.NEVER;
         } else if (!consumer.channel().isAttached()) {
             return Start.LATER;
@@ -132,7 +132,7 @@ final class HandlerRunner {
         if (start == Start.NOW && !checked.ok()) {
             start = begin(run, run.lastTag());
             if (start == Start.NOW) {
-                giveBackFrom(good, run);
+                nackDamaged(good, run);
                 String problem = "a delivery to " + consumer + " is damaged: " + checked.problem();
                 callbacks.error(new DamagedBodyException(problem, null));
             }
@@ -143,7 +143,7 @@ final class HandlerRunner {
     /** Passes valid messages to the handler. Returns {@code NOW} if it reached the end of the run, or else why not. */
     private Start handle(DeliveredRun run) {
         DeliveryBatch batch = new DeliveryBatch(consumer, run);
-        ReturnedKeys returned = consumer.returnedKeys();
+        RequeuedKeys returned = consumer.requeuedKeys();
         // Redelivered messages go one by one, which isolates the message that made a batch fail.
         if (handlers.batch() != null && run.count() > 1 && run.deliveryCount() == 1 && returned.isEmpty()) {
             Start start = begin(run, run.lastTag());
@@ -155,12 +155,12 @@ final class HandlerRunner {
         }
         for (Delivery delivery : batch) {
             if (lists != null) {
-                lists.makeWayFor(delivery);
+                lists.flushIfNeededBefore(delivery);
             }
             Start start = begin(run, delivery.tag());
             if (start != Start.NOW) {
                 return start;
-            } else if (returned.include(delivery)) {
+            } else if (returned.isStale(delivery)) {
                 consumer.nack(run.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
             } else if (lists != null) {
                 consumer.opened(delivery);
@@ -202,7 +202,7 @@ final class HandlerRunner {
      * Nacks the damaged message at an index, so that it eventually becomes a dead letter. Releases the later messages,
      * which may be intact.
      */
-    private void giveBackFrom(int index, DeliveredRun run) {
+    private void nackDamaged(int index, DeliveredRun run) {
         long damaged = run.firstTag() + index;
         long last = run.firstTag() + run.count() - 1;
         consumer.nack(run.generation(), damaged, damaged, Outcome.REQUEUE, Nack.QUEUE_BACKOFF);

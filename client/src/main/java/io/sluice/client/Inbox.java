@@ -15,5 +15,5 @@ interface Inbox {
     void pauseIfBusy();
 
     /** Releases all buffered messages. Called when no handler has been free for a whole ack timeout. */
-    void giveBackWaiting();
+    void releaseBuffered();
 }

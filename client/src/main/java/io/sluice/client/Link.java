@@ -37,7 +37,7 @@ final class Link {
     private Consumer<String> lost = reason -> {};
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
     private boolean closed;
-    private boolean heard;
+    private boolean hasReceived;
     private boolean sentSinceTick;
     private int silentTicks;
     private boolean dismissed;
@@ -45,7 +45,7 @@ final class Link {
     private int untriedCount;
 
     private boolean pinned;
-    private boolean sentSinceHeard;
+    private boolean sentSinceReceived;
     private int unansweredProbes;
     private int idleProbes;
 
@@ -56,7 +56,7 @@ final class Link {
         VertxSockets.readBorrowed(socket, this::received);
         socket.exceptionHandler(failure -> end("connection failed: " + failure.getMessage()));
         socket.closeHandler(nothing -> end(
-                heard
+                hasReceived
                         ? "connection closed by the server"
                         : "the server closed the connection without a response; if it requires TLS, connect with TLS"
                                 + WrongPort.OR_OTHER_PROTOCOL));
@@ -122,7 +122,7 @@ final class Link {
 
     private void write(ByteBuf bytes) {
         sentSinceTick = true;
-        sentSinceHeard = true;
+        sentSinceReceived = true;
         VertxSockets.handlerContext(socket).writeAndFlush(bytes).addListener(written -> {
             if (!written.isSuccess()) {
                 loop.runOnContext(now -> end("write failed: " + written.cause().getMessage()));
@@ -151,7 +151,7 @@ final class Link {
      * responds to it at once. Call this method regularly.
      */
     void probe() {
-        if (sentSinceHeard ? ++unansweredProbes > 1 : ++idleProbes >= MAX_IDLE) {
+        if (sentSinceReceived ? ++unansweredProbes > 1 : ++idleProbes >= MAX_IDLE) {
             send(new Heartbeat());
         }
     }
@@ -192,11 +192,11 @@ final class Link {
 
     private void received(ByteBuf bytes) {
         silentTicks = 0;
-        sentSinceHeard = false;
+        sentSinceReceived = false;
         unansweredProbes = 0;
         idleProbes = 0;
-        String mistake = heard ? null : WrongPort.mistake(bytes);
-        heard = true;
+        String mistake = hasReceived ? null : WrongPort.mistake(bytes);
+        hasReceived = true;
         BadFrame bad = closed || mistake != null ? null : decoder.decodeCopies(bytes, this::dispatch);
         decoder.expectWhole();
         if (mistake != null) {

@@ -45,7 +45,7 @@ final class OpenStreams {
 
         CompletableFuture<Void> close() {
             closing = true;
-            return opened.thenCompose(closer -> closer.close().get()).exceptionally(toldElsewhere -> null);
+            return opened.thenCompose(closer -> closer.close().get()).exceptionally(reportedElsewhere -> null);
         }
     }
 

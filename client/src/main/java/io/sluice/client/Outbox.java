@@ -22,23 +22,23 @@ import org.jspecify.annotations.Nullable;
  * publisher's lock.
  */
 final class Outbox {
-    private static final PublishCallback TOLD_WITH_THE_LAST = (sequence, rejection) -> {};
+    private static final PublishCallback REPORTED_WITH_LAST = (sequence, rejection) -> {};
 
     /** The number of PUBLISH frames in flight at which a batch that is not full waits. */
-    static final int FRAMES_UNDER_WAY = 4;
+    static final int MAX_FRAMES_IN_FLIGHT = 4;
 
     /** The same limit for the producer of one partition. A higher one would only make its batches smaller. */
-    static final int FRAMES_OF_PARTITION = 1;
+    static final int MAX_PARTITION_FRAMES_IN_FLIGHT = 1;
 
     private final PublisherOptions options;
-    private final int framesUnderWay;
+    private final int maxFramesInFlight;
     private final @Nullable PublishCallback[] ring;
     private final Deque<PublishBatch> sent = new ArrayDeque<>();
     /**
      * The latest batches of {@code sent}, which count as frames in flight. Older batches stop counting, because a
      * forwarded message may stay without an outcome for long.
      */
-    private final Deque<PublishBatch> underWay = new ArrayDeque<>();
+    private final Deque<PublishBatch> inFlight = new ArrayDeque<>();
 
     private final Deque<PublishBatch> waiting = new ArrayDeque<>();
     private final Deque<Retry> retries = new ArrayDeque<>();
@@ -66,7 +66,7 @@ final class Outbox {
 
     /** The result of comparing a reopened producer's last sequence number with this outbox. */
     enum Reopened {
-        GOES_ON,
+        CONTINUES,
         /** The server has a lower number than it has confirmed, so it has lost this producer's state. */
         FORGOTTEN,
         /** The server has a higher number than this outbox has assigned, so another publisher has used the name. */
@@ -74,11 +74,11 @@ final class Outbox {
     }
 
     Outbox(PublisherOptions options) {
-        this(options, FRAMES_UNDER_WAY);
+        this(options, MAX_FRAMES_IN_FLIGHT);
     }
 
-    Outbox(PublisherOptions options, int framesUnderWay) {
-        this.framesUnderWay = framesUnderWay;
+    Outbox(PublisherOptions options, int maxFramesInFlight) {
+        this.maxFramesInFlight = maxFramesInFlight;
         this.options = options;
         ring = new PublishCallback[Integer.highestOneBit(2 * options.windowMessages() - 1)];
     }
@@ -94,7 +94,7 @@ final class Outbox {
     }
 
     /** Returns whether the window has capacity for {@code count} messages of this total size. */
-    boolean hasRoom(int count, int bytes) {
+    boolean hasCapacity(int count, int bytes) {
         return pending == 0
                 || (pending + count <= options.windowMessages()
                         && next - lowest + count <= ring.length
@@ -111,7 +111,7 @@ final class Outbox {
         int count = (int) retries.stream().map(Retry::callback).filter(test).count();
         for (long sequence = lowest; sequence < next; sequence++) {
             PublishCallback callback = ring[index(sequence)];
-            count += callback != null && callback != TOLD_WITH_THE_LAST && test.test(callback) ? 1 : 0;
+            count += callback != null && callback != REPORTED_WITH_LAST && test.test(callback) ? 1 : 0;
         }
         return count;
     }
@@ -146,7 +146,7 @@ final class Outbox {
         pending += batch.count();
         pendingBytes += batch.bytes();
         while (next < batch.lastSequence()) {
-            ring[index(next++)] = TOLD_WITH_THE_LAST;
+            ring[index(next++)] = REPORTED_WITH_LAST;
         }
         ring[index(next++)] = callback;
     }
@@ -166,18 +166,18 @@ final class Outbox {
 
     /** Returns whether {@link #next} would return a batch if there were enough credit. */
     boolean wantsSending() {
-        return !waiting.isEmpty() || (forming != null && underWay.size() < framesUnderWay);
+        return !waiting.isEmpty() || (forming != null && inFlight.size() < maxFramesInFlight);
     }
 
     /** Returns the last sent sequence number if a batch that is not full must wait, or else 0. */
     long gathersBehind() {
-        return underWay.size() < framesUnderWay ? 0 : sentThrough;
+        return inFlight.size() < maxFramesInFlight ? 0 : sentThrough;
     }
 
     /** Stops counting the batches that begin at or before this sequence number as frames in flight. */
     void stopGatheringBehind(long sequence) {
-        while (!underWay.isEmpty() && underWay.element().firstSequence() <= sequence) {
-            underWay.remove();
+        while (!inFlight.isEmpty() && inFlight.element().firstSequence() <= sequence) {
+            inFlight.remove();
         }
     }
 
@@ -218,7 +218,7 @@ final class Outbox {
         expectedBatchBytes = Math.min(options.batchBytes(), Math.max(1024, batch.bytes() + batch.bytes() / 4));
         creditUsed += first.cost();
         sent.add(first);
-        underWay.add(first);
+        inFlight.add(first);
         sentThrough = Math.max(sentThrough, first.lastSequence());
         everSentThrough = Math.max(everSentThrough, sentThrough);
         return first;
@@ -304,7 +304,7 @@ final class Outbox {
         for (PublishBatch batch = sent.pollLast(); batch != null; batch = sent.pollLast()) {
             waiting.addFirst(batch);
         }
-        underWay.clear();
+        inFlight.clear();
         sentThrough = lowest - 1;
     }
 
@@ -322,7 +322,7 @@ final class Outbox {
             return Reopened.FORGOTTEN;
         }
         lowestNotStored = false;
-        return Reopened.GOES_ON;
+        return Reopened.CONTINUES;
     }
 
     /** Records that the server has refused the messages from this sequence number on as out of sequence. */
@@ -354,11 +354,11 @@ final class Outbox {
             }
         }
         retries.addAll(setAside);
-        startAnew(lastSequence);
+        resetAfter(lastSequence);
         return unknown;
     }
 
-    private void startAnew(long lastSequence) {
+    private void resetAfter(long lastSequence) {
         Arrays.fill(ring, null);
         waiting.clear();
         forming = null;
@@ -408,8 +408,8 @@ final class Outbox {
         retries.forEach(retry -> notStored.add(retry.callback(), 0));
         retries.clear();
         sent.clear();
-        underWay.clear();
-        startAnew(next - 1);
+        inFlight.clear();
+        resetAfter(next - 1);
         return List.of(unknown, notStored);
     }
 
@@ -425,7 +425,7 @@ final class Outbox {
      *
      * @return the callbacks of the messages that fail
      */
-    List<DueCallbacks> openedAnew(long lastSequence, long newCreditLimit) {
+    List<DueCallbacks> openedAfterRestart(long lastSequence, long newCreditLimit) {
         creditUsed = 0;
         creditLimit = newCreditLimit;
         // The server would treat known sequence numbers as duplicates, and confirm them without storing anything.

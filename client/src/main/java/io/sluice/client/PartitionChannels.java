@@ -84,7 +84,7 @@ final class PartitionChannels {
      */
     private int inTurn(Partitioner partitioner) {
         ProducerChannel last = channels.get(Math.floorMod(turn, partitioner.count()));
-        if (--leftInTurn <= 0 || last == null || !last.buffer().ask(Outbox::isFilling)) {
+        if (--leftInTurn <= 0 || last == null || !last.buffer().withOutbox(Outbox::isFilling)) {
             leftInTurn = TURN_COUNT;
             turn = ThreadLocalRandom.current().nextInt();
         }

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * <p><em>Confined to:</em> the event loop.
  */
 final class PrefetchCount {
-    static final int LEAST = 100;
-    static final int MOST = 10_000;
+    static final int MIN_COUNT = 100;
+    static final int MAX_COUNT = 10_000;
     private static final long FAST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final boolean fixed;
@@ -32,7 +32,7 @@ final class PrefetchCount {
     /** @param configured the count that the application has set, or 0 for an adaptive count */
     PrefetchCount(int configured) {
         fixed = configured > 0;
-        value = fixed ? configured : LEAST;
+        value = fixed ? configured : MIN_COUNT;
     }
 
     int value() {
@@ -42,7 +42,7 @@ final class PrefetchCount {
     /** Counts received messages, and returns whether the prefetch has grown. */
     boolean received(int messages, long nowNs) {
         came += messages;
-        if (fixed || value == MOST || came < value) {
+        if (fixed || value == MAX_COUNT || came < value) {
             return false;
         }
         boolean fast = !first && nowNs - sinceNs < Math.max(FAST_NS, 2 * roundTripNs);
@@ -50,7 +50,7 @@ final class PrefetchCount {
         came = 0;
         sinceNs = nowNs;
         if (fast) {
-            value = Math.min(MOST, 2 * value);
+            value = Math.min(MAX_COUNT, 2 * value);
         }
         return fast;
     }

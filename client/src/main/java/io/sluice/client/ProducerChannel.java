@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ProducerChannel implements Channel {
     private static final long MIN_REOPEN_MS = 50;
     private static final long MAX_REOPEN_MS = 500;
-    private static final long HOME_PATIENCE_MS = 1_000;
+    private static final long HOME_WAIT_MS = 1_000;
 
     /**
      * The longest time that a batch which is not full waits for earlier batches, whose partitions may be unavailable.
@@ -55,7 +55,7 @@ final class ProducerChannel implements Channel {
     private boolean begun;
     private boolean watching;
     private boolean gathering;
-    private boolean toldOfPartitions;
+    private boolean receivedPartitions;
     private boolean ended;
     /** Whether the group was deleted. The next message reopens the producer. */
     private boolean groupMissing;
@@ -138,10 +138,10 @@ final class ProducerChannel implements Channel {
     @Override
     public void partitionsChanged(GroupPartitions frame) {
         if (frame.group().equals(group) && options.producerName().isEmpty()) {
-            toldOfPartitions = true;
+            receivedPartitions = true;
             if (partitions.learn(frame.queues()) && !begun) {
                 // Do not wait long for the home group, because the shard of partition 0 may be unavailable.
-                session.later(HOME_PATIENCE_MS, this::beginEarly);
+                session.later(HOME_WAIT_MS, this::beginEarly);
             }
         }
     }
@@ -161,7 +161,7 @@ final class ProducerChannel implements Channel {
 
     private void open(Link on) {
         opening = true;
-        toldOfPartitions = false;
+        receivedPartitions = false;
         if (options.mandatory() && !session.has(Features.SUBSCRIPTION_OPTIONS)) {
             refused(on, new Failure(0, ErrorCode.FORBIDDEN, ClientSession.unsupported("mandatory")));
             return;
@@ -184,8 +184,8 @@ final class ProducerChannel implements Channel {
         handle = frame.handle();
         rejectsOverRate = frame.rejectOverRate();
         session.router().producer(handle, this);
-        resume(frame).forEach(runner::tell);
-        if (!toldOfPartitions) {
+        resume(frame).forEach(runner::schedule);
+        if (!receivedPartitions) {
             partitions.learn(List.of());
         }
         opened.complete(null);
@@ -205,12 +205,12 @@ final class ProducerChannel implements Channel {
         if (buffer.hasFailed()) {
             return;
         }
-        long oldestNow = buffer.ask(Outbox::oldestSent);
+        long oldestNow = buffer.withOutbox(Outbox::oldestSent);
         // Do not reopen during a hold, because throttled messages would lose their position in the server's queue.
         if (oldestNow >= 0
                 && oldestNow == oldest
                 && handle >= 0
-                && !session.patience().isHeld()) {
+                && !session.waitTimer().isHeld()) {
             startOver(0);
         }
         session.later(options.outcomeTimeoutMs(), () -> watch(oldestNow));
@@ -225,10 +225,10 @@ final class ProducerChannel implements Channel {
         }
         if (restarted) {
             restarted = false;
-            return buffer.update(outbox -> outbox.openedAnew(frame.lastSequence(), frame.creditLimit()));
+            return buffer.update(outbox -> outbox.openedAfterRestart(frame.lastSequence(), frame.creditLimit()));
         }
         return switch (buffer.update(outbox -> outbox.reopened(frame.lastSequence(), frame.creditLimit()))) {
-            case GOES_ON -> List.of();
+            case CONTINUES -> List.of();
             case FORGOTTEN ->
                 buffer.update(outbox -> List.of(outbox.forgotten(
                         frame.lastSequence(),
@@ -250,7 +250,7 @@ final class ProducerChannel implements Channel {
             groupMissing = true;
             restarted = true;
             buffer.update(outbox -> outbox.restart(refusal.code(), refusal.message()))
-                    .forEach(runner::tell);
+                    .forEach(runner::schedule);
         } else {
             end(refusal.code(), refusal.message());
         }
@@ -267,7 +267,7 @@ final class ProducerChannel implements Channel {
     private void send() {
         while (true) {
             PublishBatch batch = buffer.next(handle >= 0);
-            if (groupMissing && link != null && buffer.ask(Outbox::pending) > 0) {
+            if (groupMissing && link != null && buffer.withOutbox(Outbox::pending) > 0) {
                 reopen(link);
             }
             if (batch == null || link == null) {
@@ -283,7 +283,9 @@ final class ProducerChannel implements Channel {
      * wait for the same shard.
      */
     private void limitGathering() {
-        long last = gathering || Partitions.numberIn(group) != Partitions.ALL ? 0 : buffer.ask(Outbox::gathersBehind);
+        long last = gathering || Partitions.numberIn(group) != Partitions.ALL
+                ? 0
+                : buffer.withOutbox(Outbox::gathersBehind);
         if (last > 0) {
             gathering = true;
             session.later(GATHER_MS, () -> {
@@ -305,7 +307,7 @@ final class ProducerChannel implements Channel {
             outbox.readmit();
         });
         reopenBackoff.reset();
-        runner.tell(outcomes);
+        runner.schedule(outcomes);
         send();
     }
 
@@ -314,7 +316,7 @@ final class ProducerChannel implements Channel {
             case OUT_OF_SEQUENCE, UNKNOWN_PRODUCER -> outOfSequence(frame);
             case UNAVAILABLE -> startOver(frame.retryAfterMs());
             case THROTTLED -> throttled(frame);
-            default -> rejectedForGood(frame);
+            default -> rejectedFinally(frame);
         }
     }
 
@@ -338,14 +340,14 @@ final class ProducerChannel implements Channel {
 
     private void throttled(Reject frame) {
         if (!options.retryThrottled() || rejectsOverRate || buffer.hasFailed()) {
-            rejectedForGood(frame);
+            rejectedFinally(frame);
             return;
         }
-        session.patience().refused(frame.message(), frame.retryAfterMs());
-        runner.tellOfStandstill(frame);
+        session.waitTimer().refused(frame.message(), frame.retryAfterMs());
+        runner.reportStall(frame);
         DueCallbacks outcomes = rejection(frame);
         buffer.change(outbox -> outbox.setAside(frame.firstSequence(), frame.lastSequence(), outcomes));
-        runner.tell(outcomes);
+        runner.schedule(outcomes);
         session.later(frame.retryAfterMs(), () -> {
             buffer.change(Outbox::readmit);
             send();
@@ -356,10 +358,10 @@ final class ProducerChannel implements Channel {
         return new DueCallbacks(new PublishRejectedException(frame.code(), frame.message(), frame.retryAfterMs()));
     }
 
-    private void rejectedForGood(Reject frame) {
+    private void rejectedFinally(Reject frame) {
         DueCallbacks outcomes = rejection(frame);
         buffer.change(outbox -> outbox.complete(frame.firstSequence(), frame.lastSequence(), outcomes));
-        runner.tell(outcomes);
+        runner.schedule(outcomes);
         send();
     }
 
@@ -371,7 +373,7 @@ final class ProducerChannel implements Channel {
     // Closing
 
     void closed(ProducerClosed frame) {
-        if (frame.code().retryable() || isOwnDoing(frame.code())) {
+        if (frame.code().retryable() || isFencedByOwnOpen(frame.code())) {
             Link on = link;
             dropHandle();
             if (on != null) {
@@ -386,7 +388,7 @@ final class ProducerChannel implements Channel {
      * Returns whether this producer was fenced by one of its own requests to open, which the server executed late, and
      * not by another publisher.
      */
-    private boolean isOwnDoing(ErrorCode code) {
+    private boolean isFencedByOwnOpen(ErrorCode code) {
         boolean own = code == ErrorCode.ALREADY_EXISTS && lostOpens > 0;
         lostOpens -= own ? 1 : 0;
         return own;
@@ -420,7 +422,7 @@ final class ProducerChannel implements Channel {
         partitions.stop().forEach(each -> each.end(code, message));
         dropHandle();
         session.unregister(this);
-        buffer.fail(code, message).forEach(runner::tell);
+        buffer.fail(code, message).forEach(runner::schedule);
         opened.completeExceptionally(new SluiceException(code, message));
     }
 

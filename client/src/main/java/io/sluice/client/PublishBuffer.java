@@ -68,7 +68,7 @@ final class PublishBuffer {
         this.runner = plain == null
                 ? new CallbackRunner(session.callbacks(), options.callbacksOnEventLoop(), lock, progress)
                 : plain.runner;
-        this.outbox = plain == null ? new Outbox(options) : new Outbox(options, Outbox.FRAMES_OF_PARTITION);
+        this.outbox = plain == null ? new Outbox(options) : new Outbox(options, Outbox.MAX_PARTITION_FRAMES_IN_FLIGHT);
         if (plain != null) {
             plain.change(any -> {
                 plain.partitions.removeIf(PublishBuffer::hasFailed);
@@ -136,13 +136,13 @@ final class PublishBuffer {
         boolean schedule;
         lock.lock();
         try {
-            PublishRejectedException refusal = awaitRoom(count, bytes);
+            PublishRejectedException refusal = awaitCapacity(count, bytes);
             if (refusal != null) {
                 return refusal;
             }
             int before = outbox.pending();
             adding.accept(outbox);
-            session.patience().pendingChanged(before, outbox.pending());
+            session.waitTimer().pendingChanged(before, outbox.pending());
             runner.took(count);
             schedule = !sendScheduled && outbox.wantsSending();
             sendScheduled |= schedule;
@@ -155,8 +155,8 @@ final class PublishBuffer {
         return null;
     }
 
-    private @Nullable PublishRejectedException awaitRoom(int count, int bytes) {
-        while (failure == null && !outbox.hasRoom(count, bytes)) {
+    private @Nullable PublishRejectedException awaitCapacity(int count, int bytes) {
+        while (failure == null && !outbox.hasCapacity(count, bytes)) {
             if (!options.blockWhenFull() || session.isLoop()) {
                 return new PublishRejectedException(
                         ErrorCode.THROTTLED,
@@ -198,41 +198,41 @@ final class PublishBuffer {
      */
     void awaitClose(long timeoutMs) throws InterruptedException {
         change(any -> closing = true);
-        WaitTimer patience = session.patience();
-        WaitTimer.Wait plain = patience.begin(timeoutMs, WaitTimer.Awaited.OTHER);
-        WaitTimer.Wait wait = patience.begin(timeoutMs, WaitTimer.Awaited.RESPONSE);
-        int owedCount = countOwed();
-        while (owedCount > 0) {
+        WaitTimer waitTimer = session.waitTimer();
+        WaitTimer.Wait plain = waitTimer.begin(timeoutMs, WaitTimer.Awaited.OTHER);
+        WaitTimer.Wait wait = waitTimer.begin(timeoutMs, WaitTimer.Awaited.RESPONSE);
+        int pendingCount = countPendingBeforeClose();
+        while (pendingCount > 0) {
             long stepMs = wait.stepMs();
             if (awaitOutcomes(stepMs)) {
                 return;
             }
-            int leftCount = countOwed();
-            if (leftCount < owedCount) {
-                wait = patience.begin(timeoutMs, WaitTimer.Awaited.RESPONSE);
+            int leftCount = countPendingBeforeClose();
+            if (leftCount < pendingCount) {
+                wait = waitTimer.begin(timeoutMs, WaitTimer.Awaited.RESPONSE);
             } else if (stepMs == 0) {
                 return;
             }
-            owedCount = leftCount;
+            pendingCount = leftCount;
         }
-        long dueCount = ask(any -> runner.takenCount() - outbox.pending() - pendingInPartitions());
-        WaitTimer.Wait callbacks = patience.begin(timeoutMs, WaitTimer.Awaited.OTHER);
+        long dueCount = withOutbox(any -> runner.takenCount() - outbox.pending() - pendingInPartitions());
+        WaitTimer.Wait callbacks = waitTimer.begin(timeoutMs, WaitTimer.Awaited.OTHER);
         long stepMs;
         do {
-            stepMs = (ask(any -> runner.hasTold(dueCount)) ? plain : callbacks).stepMs();
+            stepMs = (withOutbox(any -> runner.haveReturned(dueCount)) ? plain : callbacks).stepMs();
         } while (stepMs > 0 && !awaitOutcomes(stepMs));
     }
 
     /** Counts the messages that were accepted before the close, and have no outcome yet. */
-    private int countOwed() {
-        return ask(any -> Stream.concat(Stream.of(this), partitions.stream())
+    private int countPendingBeforeClose() {
+        return withOutbox(any -> Stream.concat(Stream.of(this), partitions.stream())
                 .mapToInt(each -> each.outbox.countPending(callback -> !(callback instanceof Late)))
                 .sum());
     }
 
     /** Starts a timeout that restarts with each outcome, for a caller that publishes no further message. */
     WaitTimer.Wait beginWait(long timeoutMs) {
-        return session.patience().begin(timeoutMs, WaitTimer.Awaited.RESPONSE, () -> outcomeMs);
+        return session.waitTimer().begin(timeoutMs, WaitTimer.Awaited.RESPONSE, () -> outcomeMs);
     }
 
     /** Fails the messages that were never sent, and so are certainly not stored. Rejects further messages. */
@@ -243,7 +243,7 @@ final class PublishBuffer {
             failure = failure == null ? cancelled : failure;
             now.cancelUnsent(outcomes);
         });
-        runner.tell(outcomes);
+        runner.schedule(outcomes);
     }
 
     /** Returns whether the buffer rejects further messages. */
@@ -271,7 +271,7 @@ final class PublishBuffer {
      */
     @Nullable
     PublishBatch next(boolean open) {
-        return ask(now -> {
+        return withOutbox(now -> {
             sendScheduled = false;
             followsPartitions = followsPartitions && pendingInPartitions() > 0;
             return open && !followsPartitions ? now.next() : null;
@@ -291,10 +291,10 @@ final class PublishBuffer {
         lock.lock();
         try {
             int before = outbox.pending();
-            T answer = change.apply(outbox);
-            session.patience().pendingChanged(before, outbox.pending());
+            T result = change.apply(outbox);
+            session.waitTimer().pendingChanged(before, outbox.pending());
             if (outbox.pending() < before) {
-                home.outcomeMs = session.patience().nowMs();
+                home.outcomeMs = session.waitTimer().nowMs();
             }
             if (home != this && outbox.pending() < before) {
                 busySinceNs = outbox.pending() == 0 ? 0 : System.nanoTime();
@@ -302,7 +302,7 @@ final class PublishBuffer {
                     session.onLoop(home.send);
                 }
             }
-            return answer;
+            return result;
         } finally {
             progress.signalAll();
             lock.unlock();
@@ -310,10 +310,10 @@ final class PublishBuffer {
     }
 
     /** Runs a function on the outbox under the lock, without waking any thread. The function must not free capacity. */
-    <T extends @Nullable Object> T ask(Function<Outbox, T> question) {
+    <T extends @Nullable Object> T withOutbox(Function<Outbox, T> function) {
         lock.lock();
         try {
-            return question.apply(outbox);
+            return function.apply(outbox);
         } finally {
             lock.unlock();
         }

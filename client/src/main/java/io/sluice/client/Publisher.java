@@ -168,7 +168,7 @@ public final class Publisher implements AutoCloseable {
         return ask(message, 1, timeoutMs, false, publish)
                 .thenCompose(replies -> replies.isEmpty()
                         ? CompletableFuture.failedFuture(new TimeoutException("no reply from " + queue + " within "
-                                + timeoutMs + " ms" + session.patience().explain(timeoutMs)))
+                                + timeoutMs + " ms" + session.waitTimer().explain(timeoutMs)))
                         : CompletableFuture.completedFuture(replies.get(0)));
     }
 
@@ -209,7 +209,7 @@ public final class Publisher implements AutoCloseable {
 
     /** As {@link #requestMany}, with all replies that arrive before the timeout, up to 10,000. */
     public CompletableFuture<List<ReplyMessage>> requestAll(String queue, Message message, long timeoutMs) {
-        return requestMany(queue, message, ReplyChannel.MOST_REPLIES, timeoutMs);
+        return requestMany(queue, message, ReplyChannel.MAX_REPLIES, timeoutMs);
     }
 
     private Message compressed(Message message) {

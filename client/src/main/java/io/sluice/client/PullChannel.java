@@ -27,28 +27,28 @@ final class PullChannel implements Channel {
     private static final int RETRY_MS = 50;
     private static final int WATCH_MS = 250;
     /** No response counts as late before this time. Otherwise all responses would, with a very short lease. */
-    private static final int LEAST_ANSWER_MS = 2_000;
+    private static final int MIN_RESPONSE_MS = 2_000;
 
     private final ClientSession session;
     private final ReceiptChannel receipts;
     private final ReceivedMessages messages;
-    private final Set<Asked> asked = new LinkedHashSet<>();
+    private final Set<PendingReceive> pending = new LinkedHashSet<>();
     private @Nullable Link link;
     private @Nullable SluiceException end;
     private boolean watching;
 
     /** A receive that has no result yet. It may take several requests. */
-    private static final class Asked {
-        final Receive wish;
+    private static final class PendingReceive {
+        final Receive parameters;
         final long untilNs;
-        final CompletableFuture<List<ReceivedMessage>> answer = new CompletableFuture<>();
+        final CompletableFuture<List<ReceivedMessage>> result = new CompletableFuture<>();
         /** The id of the request in flight, or 0 if there is none. */
         int requestId;
 
         long sentNs;
 
-        Asked(Receive wish, long untilNs) {
-            this.wish = wish;
+        PendingReceive(Receive parameters, long untilNs) {
+            this.parameters = parameters;
             this.untilNs = untilNs;
         }
 
@@ -56,16 +56,16 @@ final class PullChannel implements Channel {
             return Math.max(0, (untilNs - System.nanoTime() + 999_999) / 1_000_000);
         }
 
-        long answerWithinMs() {
-            return Math.max(wish.leaseMs(), LEAST_ANSWER_MS);
+        long responseTimeoutMs() {
+            return Math.max(parameters.leaseMs(), MIN_RESPONSE_MS);
         }
 
         int nextWaitMs() {
-            return (int) Math.min(Math.min(Receive.MAX_WAIT_MS, answerWithinMs() * 3 / 4), leftMs());
+            return (int) Math.min(Math.min(Receive.MAX_WAIT_MS, responseTimeoutMs() * 3 / 4), leftMs());
         }
 
         boolean isLate() {
-            return (System.nanoTime() - sentNs) / 1_000_000 >= answerWithinMs();
+            return (System.nanoTime() - sentNs) / 1_000_000 >= responseTimeoutMs();
         }
     }
 
@@ -83,106 +83,110 @@ final class PullChannel implements Channel {
     /** Starts a pull receive. Any thread. */
     CompletableFuture<List<ReceivedMessage>> receive(
             String queue, SubscriptionSpec subscription, int maxMessages, long waitMs, int leaseMs) {
-        Receive wish =
+        Receive parameters =
                 new Receive(0, maxMessages, session.options().maxFrameBytes() / 2, 0, leaseMs, queue, subscription);
-        Asked one = new Asked(wish, System.nanoTime() + Math.min(waitMs, Long.MAX_VALUE / 4_000_000) * 1_000_000);
-        var unused = one.answer.whenComplete((received, failure) -> {
-            if (one.answer.isCancelled()) {
-                session.onLoop(() -> cancel(one));
+        PendingReceive receive = new PendingReceive(
+                parameters, System.nanoTime() + Math.min(waitMs, Long.MAX_VALUE / 4_000_000) * 1_000_000);
+        var unused = receive.result.whenComplete((received, failure) -> {
+            if (receive.result.isCancelled()) {
+                session.onLoop(() -> cancel(receive));
             }
         });
-        session.onLoop(() -> ask(one));
+        session.onLoop(() -> start(receive));
         if (session.callbacks().isClosed()) {
-            one.answer.completeExceptionally(ClientSession.closed());
+            receive.result.completeExceptionally(ClientSession.closed());
         }
-        return one.answer;
+        return receive.result;
     }
 
-    private void ask(Asked one) {
+    private void start(PendingReceive receive) {
         if (end != null) {
-            one.answer.completeExceptionally(end);
+            receive.result.completeExceptionally(end);
         } else {
-            asked.add(one);
-            send(one);
+            pending.add(receive);
+            send(receive);
         }
     }
 
-    private void send(Asked one) {
+    private void send(PendingReceive receive) {
         Link on = link;
         if (on == null) {
             watch();
-        } else if (asked.contains(one) && one.requestId == 0) {
-            PendingRequest request =
-                    new PendingRequest(frame -> received(one, (Received) frame), refusal -> refused(one, refusal));
+        } else if (pending.contains(receive) && receive.requestId == 0) {
+            PendingRequest request = new PendingRequest(
+                    frame -> received(receive, (Received) frame), refusal -> refused(receive, refusal));
             session.request(on, request, id -> {
-                one.requestId = id;
-                one.sentNs = System.nanoTime();
+                receive.requestId = id;
+                receive.sentNs = System.nanoTime();
                 return new Receive(
                         id,
-                        one.wish.maxMessages(),
-                        one.wish.maxBytes(),
-                        one.nextWaitMs(),
-                        one.wish.leaseMs(),
-                        one.wish.queue(),
-                        one.wish.spec());
+                        receive.parameters.maxMessages(),
+                        receive.parameters.maxBytes(),
+                        receive.nextWaitMs(),
+                        receive.parameters.leaseMs(),
+                        receive.parameters.queue(),
+                        receive.parameters.spec());
             });
         }
     }
 
-    private void received(Asked one, Received frame) {
-        one.requestId = 0;
-        if (one.answer.isDone()) {
-            asked.remove(one);
+    private void received(PendingReceive receive, Received frame) {
+        receive.requestId = 0;
+        if (receive.result.isDone()) {
+            pending.remove(receive);
             release(frame);
-        } else if (!frame.items().isEmpty() && one.isLate()) {
+        } else if (!frame.items().isEmpty() && receive.isLate()) {
             release(frame);
-            refused(one, new Failure(0, ErrorCode.UNAVAILABLE, "the response arrived after the lease expired: retry"));
-        } else if (frame.items().isEmpty() && one.leftMs() > 0) {
+            refused(
+                    receive,
+                    new Failure(0, ErrorCode.UNAVAILABLE, "the response arrived after the lease expired: retry"));
+        } else if (frame.items().isEmpty() && receive.leftMs() > 0) {
             // One request waits for less time than the application allows, so send another.
-            send(one);
+            send(receive);
         } else {
-            asked.remove(one);
-            one.answer.complete(messages.of(Partitions.queue(one.wish.queue(), frame.partition()), frame.items()));
+            pending.remove(receive);
+            receive.result.complete(
+                    messages.of(Partitions.queue(receive.parameters.queue(), frame.partition()), frame.items()));
         }
     }
 
     private void release(Received frame) {
-        frame.items().forEach(item -> receipts.giveBack(item.receipt(), Action.RELEASE));
+        frame.items().forEach(item -> receipts.nackMessage(item.receipt(), Action.RELEASE));
     }
 
-    private void refused(Asked one, Failure refusal) {
-        one.requestId = 0;
-        if (refusal.code().retryable() && one.leftMs() > 0) {
-            session.later(Math.max(RETRY_MS, refusal.retryAfterMs()), () -> send(one));
+    private void refused(PendingReceive receive, Failure refusal) {
+        receive.requestId = 0;
+        if (refusal.code().retryable() && receive.leftMs() > 0) {
+            session.later(Math.max(RETRY_MS, refusal.retryAfterMs()), () -> send(receive));
         } else {
-            asked.remove(one);
-            one.answer.completeExceptionally(new SluiceException(refusal.code(), refusal.message()));
+            pending.remove(receive);
+            receive.result.completeExceptionally(new SluiceException(refusal.code(), refusal.message()));
         }
     }
 
-    private void cancel(Asked one) {
-        asked.remove(one);
-        if (link != null && one.requestId != 0) {
-            link.send(new CancelReceive(one.requestId));
+    private void cancel(PendingReceive receive) {
+        pending.remove(receive);
+        if (link != null && receive.requestId != 0) {
+            link.send(new CancelReceive(receive.requestId));
         }
     }
 
     @Override
     public void connected(Link newLink) {
         link = newLink;
-        List.copyOf(asked).forEach(this::send);
+        List.copyOf(pending).forEach(this::send);
     }
 
     @Override
     public void disconnected() {
         link = null;
-        asked.forEach(one -> one.requestId = 0);
+        pending.forEach(receive -> receive.requestId = 0);
         watch();
     }
 
     /** Times out receives while there is no connection, because no server can end their waits. */
     private void watch() {
-        if (!watching && link == null && !asked.isEmpty()) {
+        if (!watching && link == null && !pending.isEmpty()) {
             watching = true;
             session.later(WATCH_MS, () -> {
                 watching = false;
@@ -193,12 +197,12 @@ final class PullChannel implements Channel {
     }
 
     private void expire() {
-        long patienceNs = session.options().connectTimeoutMs() * 1_000_000;
+        long graceNs = session.options().connectTimeoutMs() * 1_000_000;
         long nowNs = System.nanoTime();
-        for (Asked one : List.copyOf(asked)) {
-            if (link == null && nowNs - one.untilNs > patienceNs) {
-                asked.remove(one);
-                one.answer.completeExceptionally(
+        for (PendingReceive receive : List.copyOf(pending)) {
+            if (link == null && nowNs - receive.untilNs > graceNs) {
+                pending.remove(receive);
+                receive.result.completeExceptionally(
                         new SluiceException(ErrorCode.UNAVAILABLE, "there is no connection to a server"));
             }
         }
@@ -207,7 +211,7 @@ final class PullChannel implements Channel {
     @Override
     public void ended(SluiceException reason) {
         end = reason;
-        asked.forEach(one -> one.answer.completeExceptionally(reason));
-        asked.clear();
+        pending.forEach(receive -> receive.result.completeExceptionally(reason));
+        pending.clear();
     }
 }

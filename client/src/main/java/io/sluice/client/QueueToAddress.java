@@ -51,7 +51,7 @@ final class QueueToAddress {
     private @Nullable String unserved;
 
     private long unservedSinceNs;
-    private boolean unservedTold;
+    private boolean unservedReported;
 
     private enum State {
         FLOWING,
@@ -82,7 +82,7 @@ final class QueueToAddress {
     }
 
     private void send(VertxDelivery message, long retryMs, Promise<Void> settled) {
-        if (consumer.isStopped() || !message.isHeld()) {
+        if (consumer.isStopped() || !message.isCheckedOut()) {
             message.release();
             settled.complete();
             return;
@@ -101,7 +101,7 @@ final class QueueToAddress {
                 consumer.limit(Integer.MAX_VALUE);
             }
             if (result.succeeded()) {
-                answer(message, result.result());
+                forwardReply(message, result.result());
             } else {
                 handle.report(result.cause());
                 fail(message, result.cause());
@@ -164,9 +164,9 @@ final class QueueToAddress {
         if (!Objects.equals(sender, unserved)) {
             unserved = sender;
             unservedSinceNs = System.nanoTime();
-            unservedTold = false;
-        } else if (!unservedTold && System.nanoTime() - unservedSinceNs >= NO_HANDLER_NS) {
-            unservedTold = true;
+            unservedReported = false;
+        } else if (!unservedReported && System.nanoTime() - unservedSinceNs >= NO_HANDLER_NS) {
+            unservedReported = true;
             fail(message, failure);
         }
     }
@@ -197,7 +197,7 @@ final class QueueToAddress {
     }
 
     /** Forwards the handler's reply to the sender. If its type or size prevents that, the sender gets a failure. */
-    private void answer(VertxDelivery message, io.vertx.core.eventbus.Message<Object> reply) {
+    private void forwardReply(VertxDelivery message, io.vertx.core.eventbus.Message<Object> reply) {
         // Unless the sender has asked for the outcome, an empty reply is only an ack. The sender may be waiting for the
         // reply of another subscription.
         if (reply.body() == null && !Interchange.wantsOutcome(message.headers())) {

@@ -51,7 +51,7 @@ final class ReceiptChannel implements Channel {
     /** Settlements with the same action and delay, which are sent in one frame. */
     private static final class Batch {
         final List<Decision> decisions = new ArrayList<>();
-        boolean underWay;
+        boolean inFlight;
 
         boolean takes(Decision next) {
             return decisions.size() < SettleReceipts.MAX_RECEIPTS
@@ -74,7 +74,7 @@ final class ReceiptChannel implements Channel {
     }
 
     /** Requeues a message that the application does not see, without waiting for the outcome. */
-    void giveBack(byte[] receipt, Action action) {
+    void nackMessage(byte[] receipt, Action action) {
         var unused = settle(receipt, action, Nack.QUEUE_BACKOFF);
     }
 
@@ -88,13 +88,13 @@ final class ReceiptChannel implements Channel {
                         commits.clear();
                     });
                 }
-                commits.add(new Commit(receipts, outcome, session.patience().nowMs() + WaitTimer.MAX_HOLD_MS));
+                commits.add(new Commit(receipts, outcome, session.waitTimer().nowMs() + WaitTimer.MAX_HOLD_MS));
             });
         }
     }
 
     private void keep(List<Commit> due) {
-        long nowMs = session.patience().nowMs();
+        long nowMs = session.waitTimer().nowMs();
         List<Commit> waiting = due.stream()
                 .filter(each -> !each.outcome.isDone() && nowMs < each.untilMs)
                 .toList();
@@ -121,12 +121,12 @@ final class ReceiptChannel implements Channel {
         CompletableFuture<Void> all = new CompletableFuture<>();
         session.onLoop(() -> {
             awaitingEnd.add(all);
-            tellIfIdle();
+            completeIfIdle();
         });
         return all;
     }
 
-    private void tellIfIdle() {
+    private void completeIfIdle() {
         if (open.isEmpty() && gathered.isEmpty()) {
             awaitingEnd.forEach(each -> each.complete(null));
             awaitingEnd.clear();
@@ -159,8 +159,8 @@ final class ReceiptChannel implements Channel {
     }
 
     private void send(Batch batch) {
-        if (link != null && !batch.underWay && open.contains(batch)) {
-            batch.underWay = true;
+        if (link != null && !batch.inFlight && open.contains(batch)) {
+            batch.inFlight = true;
             Decision first = batch.decisions.get(0);
             List<byte[]> receipts =
                     batch.decisions.stream().map(Decision::receipt).toList();
@@ -177,17 +177,17 @@ final class ReceiptChannel implements Channel {
         for (int i = 0; i < batch.decisions.size(); i++) {
             batch.decisions.get(i).outcome().complete(frame.states().get(i));
         }
-        tellIfIdle();
+        completeIfIdle();
     }
 
     private void refused(Batch batch, Failure refusal) {
-        batch.underWay = false;
+        batch.inFlight = false;
         if (refusal.code().retryable()) {
             session.later(Math.max(RETRY_MS, refusal.retryAfterMs()), () -> send(batch));
         } else {
             open.remove(batch);
             fail(batch.decisions, new SluiceException(refusal.code(), refusal.message()));
-            tellIfIdle();
+            completeIfIdle();
         }
     }
 
@@ -204,7 +204,7 @@ final class ReceiptChannel implements Channel {
     @Override
     public void disconnected() {
         link = null;
-        open.forEach(batch -> batch.underWay = false);
+        open.forEach(batch -> batch.inFlight = false);
     }
 
     @Override
@@ -214,6 +214,6 @@ final class ReceiptChannel implements Channel {
         fail(gathered, reason);
         open.clear();
         gathered.clear();
-        tellIfIdle();
+        completeIfIdle();
     }
 }

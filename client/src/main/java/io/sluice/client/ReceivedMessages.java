@@ -28,7 +28,7 @@ final class ReceivedMessages {
             try {
                 messages.add(read(queue, item));
             } catch (DamagedBodyException e) {
-                receipts.giveBack(item.receipt(), Action.REQUEUE);
+                receipts.nackMessage(item.receipt(), Action.REQUEUE);
                 session.callbacks()
                         .error(new DamagedBodyException("a message of " + queue + " is damaged: " + e.getMessage(), e));
             }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * requests wait for the next connection. <em>Confined to:</em> the event loop, except where a method says otherwise.
  */
 final class ReplyChannel implements Channel {
-    static final int MOST_REPLIES = 10_000;
-    private static final int MOST_REQUESTS = 65_536;
-    private static final long MOST_TIMEOUT_MS = 86_400_000;
+    static final int MAX_REPLIES = 10_000;
+    private static final int MAX_REQUESTS = 65_536;
+    private static final long MAX_TIMEOUT_MS = 86_400_000;
 
     /** A request id that no pending request has, so that the refusal of a reply goes to the client's listener. */
     private static final int UNTRACKED = Integer.MAX_VALUE;
@@ -42,7 +42,7 @@ final class ReplyChannel implements Channel {
 
     private final ClientSession session;
     private final Map<Integer, OversizeHandler> watched = new LinkedHashMap<>();
-    private final Map<Long, Question> questions = new LinkedHashMap<>();
+    private final Map<Long, OpenRequest> requests = new LinkedHashMap<>();
     private final MessageValidator validator = new MessageValidator(Integer.MAX_VALUE, MessageBounds.WIDE);
     private @Nullable Link link;
     private @Nullable String address;
@@ -59,7 +59,7 @@ final class ReplyChannel implements Channel {
         void refused(SluiceException refusal);
     }
 
-    private static final class Question {
+    private static final class OpenRequest {
         final CompletableFuture<List<ReplyMessage>> result = new CompletableFuture<>();
         final List<ReplyMessage> replies = new ArrayList<>(1);
         final BiConsumer<String, PublishCallback> publish;
@@ -70,7 +70,7 @@ final class ReplyChannel implements Channel {
 
         Runnable cancelTimeout = () -> {};
 
-        Question(BiConsumer<String, PublishCallback> publish, int wantedCount, long timeoutMs, boolean patient) {
+        OpenRequest(BiConsumer<String, PublishCallback> publish, int wantedCount, long timeoutMs, boolean patient) {
             this.timeoutMs = timeoutMs;
             this.patient = patient;
             this.publish = publish;
@@ -90,74 +90,74 @@ final class ReplyChannel implements Channel {
      */
     CompletableFuture<List<ReplyMessage>> ask(
             int count, long timeoutMs, boolean patient, BiConsumer<String, PublishCallback> publish) {
-        if (count < 1 || count > MOST_REPLIES) {
-            throw new IllegalArgumentException("count: must be 1 to " + MOST_REPLIES + ", is " + count);
+        if (count < 1 || count > MAX_REPLIES) {
+            throw new IllegalArgumentException("count: must be 1 to " + MAX_REPLIES + ", is " + count);
         }
-        if (timeoutMs < 1 || timeoutMs > MOST_TIMEOUT_MS) {
-            throw new IllegalArgumentException("timeoutMs: must be 1 to " + MOST_TIMEOUT_MS + ", is " + timeoutMs);
+        if (timeoutMs < 1 || timeoutMs > MAX_TIMEOUT_MS) {
+            throw new IllegalArgumentException("timeoutMs: must be 1 to " + MAX_TIMEOUT_MS + ", is " + timeoutMs);
         }
-        Question question = new Question(publish, count, timeoutMs, patient);
-        session.onLoop(() -> begin(question));
+        OpenRequest request = new OpenRequest(publish, count, timeoutMs, patient);
+        session.onLoop(() -> begin(request));
         if (session.callbacks().isClosed()) {
-            question.result.completeExceptionally(ClientSession.closed());
+            request.result.completeExceptionally(ClientSession.closed());
         }
-        return question.result;
+        return request.result;
     }
 
-    private void begin(Question question) {
-        if (end != null || questions.size() >= MOST_REQUESTS) {
-            question.result.completeExceptionally(
+    private void begin(OpenRequest request) {
+        if (end != null || requests.size() >= MAX_REQUESTS) {
+            request.result.completeExceptionally(
                     end != null
                             ? end
                             : new SluiceException(
                                     ErrorCode.THROTTLED,
-                                    MOST_REQUESTS + " requests wait for replies already; send fewer at once"));
+                                    MAX_REQUESTS + " requests wait for replies already; send fewer at once"));
             return;
         }
         long number = ++lastNumber;
-        questions.put(number, question);
-        if (question.patient) {
-            awaitStored(number, question, session.patience().begin(question.timeoutMs, WaitTimer.Awaited.RESPONSE));
+        requests.put(number, request);
+        if (request.patient) {
+            awaitStored(number, request, session.waitTimer().begin(request.timeoutMs, WaitTimer.Awaited.RESPONSE));
         } else {
-            awaitReplies(number, question);
+            awaitReplies(number, request);
         }
         if (address == null) {
             open();
         } else {
-            publish(number, question);
+            publish(number, request);
         }
     }
 
-    private void awaitStored(long number, Question question, WaitTimer.Wait wait) {
+    private void awaitStored(long number, OpenRequest request, WaitTimer.Wait wait) {
         long stepMs = wait.stepMs();
         if (stepMs == 0) {
-            finish(number, late(address == null ? "sent" : "confirmed", question));
+            finish(number, late(address == null ? "sent" : "confirmed", request));
         } else {
-            question.cancelTimeout = session.timer(stepMs, () -> awaitStored(number, question, wait));
+            request.cancelTimeout = session.timer(stepMs, () -> awaitStored(number, request, wait));
         }
     }
 
-    private void awaitReplies(long number, Question question) {
-        question.cancelTimeout = session.timer(
-                question.timeoutMs, () -> finish(number, address == null ? late("sent", question) : null));
+    private void awaitReplies(long number, OpenRequest request) {
+        request.cancelTimeout =
+                session.timer(request.timeoutMs, () -> finish(number, address == null ? late("sent", request) : null));
     }
 
-    private SluiceException late(String participle, Question question) {
-        String why = session.patience().explain(question.timeoutMs);
+    private SluiceException late(String participle, OpenRequest request) {
+        String why = session.waitTimer().explain(request.timeoutMs);
         return new SluiceException(
                 ErrorCode.UNAVAILABLE,
-                "the request could not be " + participle + " within " + question.timeoutMs + " ms" + why);
+                "the request could not be " + participle + " within " + request.timeoutMs + " ms" + why);
     }
 
-    private void stored(long number, Question question) {
-        if (questions.containsKey(number)) {
-            question.cancelTimeout.run();
-            awaitReplies(number, question);
+    private void stored(long number, OpenRequest request) {
+        if (requests.containsKey(number)) {
+            request.cancelTimeout.run();
+            awaitReplies(number, request);
         }
     }
 
     private void open() {
-        if (link == null || opening || questions.isEmpty()) {
+        if (link == null || opening || requests.isEmpty()) {
             return;
         }
         opening = true;
@@ -172,31 +172,31 @@ final class ReplyChannel implements Channel {
 
     private void opened(RepliesOpened frame) {
         address = frame.address();
-        new LinkedHashMap<>(questions).forEach(this::publish);
+        new LinkedHashMap<>(requests).forEach(this::publish);
     }
 
-    private void publish(long number, Question question) {
-        question.publish.accept(address + "." + number, (sequence, rejection) -> {
+    private void publish(long number, OpenRequest request) {
+        request.publish.accept(address + "." + number, (sequence, rejection) -> {
             if (rejection != null) {
                 session.onLoop(() -> finish(number, rejection));
-            } else if (question.patient) {
-                session.onLoop(() -> stored(number, question));
+            } else if (request.patient) {
+                session.onLoop(() -> stored(number, request));
             }
         });
     }
 
     /** Adds a reply to its request. A late reply is dropped. */
     void replied(Replied frame) {
-        Question question = questions.get(frame.number());
-        if (question == null) {
+        OpenRequest request = requests.get(frame.number());
+        if (request == null) {
             return;
         }
         try {
-            question.replies.add(read(frame.messages()));
+            request.replies.add(read(frame.messages()));
         } catch (DamagedBodyException damaged) {
             session.callbacks().error(damaged);
         }
-        if (question.replies.size() == question.wantedCount) {
+        if (request.replies.size() == request.wantedCount) {
             finish(frame.number(), null);
         }
     }
@@ -218,20 +218,20 @@ final class ReplyChannel implements Channel {
     }
 
     private void finish(long number, @Nullable Throwable failure) {
-        Question question = questions.remove(number);
-        if (question == null) {
+        OpenRequest request = requests.remove(number);
+        if (request == null) {
             return;
         }
-        question.cancelTimeout.run();
+        request.cancelTimeout.run();
         if (failure == null) {
-            question.result.complete(List.copyOf(question.replies));
+            request.result.complete(List.copyOf(request.replies));
         } else {
-            question.result.completeExceptionally(failure);
+            request.result.completeExceptionally(failure);
         }
     }
 
     private void failAll(SluiceException reason) {
-        List.copyOf(questions.keySet()).forEach(number -> finish(number, reason));
+        List.copyOf(requests.keySet()).forEach(number -> finish(number, reason));
     }
 
     /** Sends a reply to an address. Any thread. */
@@ -259,7 +259,8 @@ final class ReplyChannel implements Channel {
         if (bytes.remaining() > session.maxMessageBytes()) {
             throw new SluiceException(
                     ErrorCode.TOO_LARGE,
-                    "reply of " + bytes.remaining() + " bytes, the server accepts at most " + session.maxMessageBytes());
+                    "reply of " + bytes.remaining() + " bytes, the server accepts at most "
+                            + session.maxMessageBytes());
         }
         session.onLoop(() -> {
             if (link == null) {

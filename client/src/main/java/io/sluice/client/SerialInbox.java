@@ -60,9 +60,9 @@ final class SerialInbox implements Inbox {
     }
 
     @Override
-    public void giveBackWaiting() {
+    public void releaseBuffered() {
         for (DeliveredRun rest : runner.withdraw(runs)) {
-            consumer.giveBackUndecided(new DeliveryBatch(consumer, rest), Outcome.RELEASE, 0);
+            consumer.nackUnsettled(new DeliveryBatch(consumer, rest), Outcome.RELEASE, 0);
         }
     }
 }

@@ -64,13 +64,13 @@ public final class SluiceClient implements AutoCloseable {
         this(options, listener, vertx, ownVertx, new WaitTimer(System::nanoTime));
     }
 
-    SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx, WaitTimer patience) {
+    SluiceClient(ClientOptions options, ClientListener listener, Vertx vertx, boolean ownVertx, WaitTimer waitTimer) {
         this.options = options;
         this.vertx = vertx;
         this.ownVertx = ownVertx;
         this.callbacks = new Callbacks(options.name(), listener);
         Context loop = VertxRuntime.newDetachedContext(vertx);
-        this.session = new ClientSession(options, vertx, loop, callbacks, patience);
+        this.session = new ClientSession(options, vertx, loop, callbacks, waitTimer);
         this.receipts = session.receipts();
         this.pulls = new PullChannel(session, receipts);
         this.deferrals = new DeferralChannel(session);
@@ -386,7 +386,7 @@ public final class SluiceClient implements AutoCloseable {
      *     is not changed
      */
     public <T> CompletableFuture<T> orTimeoutUnlessHeld(CompletableFuture<T> future, long timeoutMs) {
-        return session.patience().limit(future, timeoutMs);
+        return session.waitTimer().limit(future, timeoutMs);
     }
 
     /**
@@ -394,7 +394,7 @@ public final class SluiceClient implements AutoCloseable {
      * restarts while the server delays this client's publishes or deliveries, for up to an hour.
      */
     public <T> @Nullable T pollUnlessHeld(BlockingQueue<T> arrivals, long timeoutMs) throws InterruptedException {
-        WaitTimer.Wait wait = session.patience().begin(timeoutMs, WaitTimer.Awaited.DELIVERY);
+        WaitTimer.Wait wait = session.waitTimer().begin(timeoutMs, WaitTimer.Awaited.DELIVERY);
         T next = arrivals.poll();
         while (next == null && wait.stepMs() > 0) {
             next = arrivals.poll(wait.stepMs(), TimeUnit.MILLISECONDS);
@@ -404,11 +404,11 @@ public final class SluiceClient implements AutoCloseable {
 
     /** Returns whether the server is delaying this client's publishes or deliveries, for example for a rate limit. */
     public boolean isHeldBack() {
-        return session.patience().isHeld() || session.patience().areDeliveriesHeld();
+        return session.waitTimer().isHeld() || session.waitTimer().areDeliveriesHeld();
     }
 
     private CompletableFuture<Void> within(CompletableFuture<Void> future, long timeoutMs, String late) {
-        return session.patience()
+        return session.waitTimer()
                 .limit(future, timeoutMs)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
@@ -456,7 +456,7 @@ public final class SluiceClient implements AutoCloseable {
         requireOtherThread();
         if (!closing.compareAndSet(false, true)) {
             // Wait only briefly, because the first caller may be waiting for the handler that made this call.
-            session.patience()
+            session.waitTimer()
                     .begin(CLOSE_WAIT_MS, WaitTimer.Awaited.OTHER)
                     .limit(released)
                     .exceptionally(late -> null)

@@ -188,11 +188,11 @@ public final class Transaction {
         }
         // Return a separate future, because the deliveries need the outcome even if the application cancels its future
         // or times out.
-        CompletableFuture<Confirmation> told = new CompletableFuture<>();
+        CompletableFuture<Confirmation> result = new CompletableFuture<>();
         acked.forEach(batch -> batch.consumer().committing(batch, outcome));
         var unused = outcome.handle(
-                (done, failure) -> failure == null ? told.complete(done) : told.completeExceptionally(failure));
-        return told;
+                (done, failure) -> failure == null ? result.complete(done) : result.completeExceptionally(failure));
+        return result;
     }
 
     private static CompletableFuture<Confirmation> refused(ErrorCode code, String message) {

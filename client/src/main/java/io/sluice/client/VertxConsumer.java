@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private static final long SETTLE_WAIT_MS = 5_000;
     /** Selects the default wait: {@link #SETTLE_WAIT_MS}, not counting the time of a hold. */
-    private static final long USUAL_WAIT = Long.MIN_VALUE;
+    private static final long DEFAULT_WAIT = Long.MIN_VALUE;
 
     private final CallerContext owner;
     private final DeliveryFlow flow;
     private final boolean autoAck;
     private final CompletableFuture<Void> ended;
-    private volatile long closeWaitMs = USUAL_WAIT;
+    private volatile long closeWaitMs = DEFAULT_WAIT;
     private volatile boolean piped;
     private @Nullable Handler<Throwable> exceptionHandler;
     private @Nullable Handler<Void> endHandler;
-    private boolean endTold;
+    private boolean endReported;
     private @Nullable Throwable failure;
 
     VertxConsumer(CallerContext owner, DeliveryFlow flow, boolean autoAck) {
@@ -41,7 +41,7 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         this.autoAck = autoAck;
         this.ended = flow.consumer().ended().whenComplete((done, reason) -> {
             var unused = flow.stop();
-            owner.run(() -> tellEnd(reason == null ? null : CallerContext.cause(reason)));
+            owner.run(() -> reportEnd(reason == null ? null : CallerContext.cause(reason)));
         });
     }
 
@@ -127,14 +127,14 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
     @Override
     public synchronized VertxConsumer endHandler(@Nullable Handler<Void> handler) {
         endHandler = handler;
-        if (handler != null && endTold) {
+        if (handler != null && endReported) {
             owner.run(() -> handler.handle(null));
         }
         return this;
     }
 
-    private synchronized void tellEnd(@Nullable Throwable reason) {
-        endTold = true;
+    private synchronized void reportEnd(@Nullable Throwable reason) {
+        endReported = true;
         failure = reason;
         if (reason != null && exceptionHandler == null) {
             owner.report(reason);
@@ -208,8 +208,8 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         Consumer consumer = flow.consumer();
         var settled = flow.stop()
                 .thenCompose(idle -> consumer.applied(consumer.settlements().generation()));
-        return (waitMs == USUAL_WAIT
-                        ? consumer.patience()
+        return (waitMs == DEFAULT_WAIT
+                        ? consumer.waitTimer()
                                 .begin(SETTLE_WAIT_MS, WaitTimer.Awaited.HANDLER)
                                 .limit(settled)
                         : settled.orTimeout(waitMs, TimeUnit.MILLISECONDS))

@@ -161,15 +161,15 @@ public final class VertxDelivery implements VertxMessage {
     }
 
     /** Returns whether the server has requeued this message together with an earlier message of its message key. */
-    boolean wentBack() {
-        return flow.consumer().returnedKeys().include(delivery);
+    boolean wasRequeuedWithKey() {
+        return flow.consumer().requeuedKeys().isStale(delivery);
     }
 
     /**
      * Releases a message that the application never saw, and that the server may have requeued already. Unlike
      * {@link #release}, this does not mark the later deliveries of its message key as requeued.
      */
-    synchronized void letGo() {
+    synchronized void releaseUnseen() {
         decision = "released";
         flow.consumer().nack(delivery.generation(), delivery.tag(), delivery.tag(), Outcome.RELEASE, 0);
         flow.settled(delivery);
@@ -188,7 +188,7 @@ public final class VertxDelivery implements VertxMessage {
         return delivery.sizeBytes();
     }
 
-    boolean isHeld() {
-        return delivery.isHeld();
+    boolean isCheckedOut() {
+        return delivery.isCheckedOut();
     }
 }

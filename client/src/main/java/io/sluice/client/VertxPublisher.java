@@ -37,7 +37,8 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     private final WriteQueue writes;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** The failed writes whose futures have not yet reported the failure on the writer's context. Guarded by itself. */
-    private final IdentityHashMap<CompletableFuture<Confirmation>, Throwable> untold = new IdentityHashMap<>();
+    private final IdentityHashMap<CompletableFuture<Confirmation>, Throwable> unreportedFailures =
+            new IdentityHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile @Nullable Bound<Throwable> exceptionHandler;
@@ -101,9 +102,9 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         CompletableFuture<Confirmation> outcome = new CompletableFuture<>();
         // Create the future before the write is queued, so that futures complete in the order of the outcomes.
         Future<Confirmation> future = CallerContext.of(vertx).call(() -> outcome);
-        future.onFailure(told -> {
-            synchronized (untold) {
-                untold.remove(outcome);
+        future.onFailure(reported -> {
+            synchronized (unreportedFailures) {
+                unreportedFailures.remove(outcome);
             }
         });
         try {
@@ -121,8 +122,8 @@ public final class VertxPublisher<T> implements WriteStream<T> {
     }
 
     private void fail(CompletableFuture<Confirmation> outcome, Throwable failure) {
-        synchronized (untold) {
-            untold.put(outcome, failure);
+        synchronized (unreportedFailures) {
+            unreportedFailures.put(outcome, failure);
         }
         outcome.completeExceptionally(failure);
         Bound<Throwable> bound = exceptionHandler;
@@ -216,8 +217,8 @@ public final class VertxPublisher<T> implements WriteStream<T> {
         return CallerContext.of(vertx).call(() -> {
             // Close first, so that each failure is either the write queue's late failure or in the map below.
             CompletableFuture<Void> closed = closing();
-            synchronized (untold) {
-                return untold.values().stream()
+            synchronized (unreportedFailures) {
+                return unreportedFailures.values().stream()
                         .findFirst()
                         .map(failure -> closed.thenCompose(done -> CompletableFuture.<Void>failedFuture(failure)))
                         .orElse(closed);

@@ -67,8 +67,8 @@ final class WaitTimer {
         }
     }
 
-    private static Hold later(Hold known, Hold heard) {
-        return known.untilMs > heard.untilMs ? known : heard;
+    private static Hold later(Hold known, Hold received) {
+        return known.untilMs > received.untilMs ? known : received;
     }
 
     /** Records a refusal as a hold if it names a rate limit. Other causes, such as a full disk, may never pass. */

@@ -53,7 +53,7 @@ final class WriteQueue {
         Message message;
 
         boolean offering;
-        boolean noRoom;
+        boolean windowFull;
 
         Write(Message message, @Nullable Deferral deferral, PublishCallback outcome) {
             this.deferral = deferral;
@@ -65,15 +65,15 @@ final class WriteQueue {
         /** Passes the message to the publisher. Returns false if the window is full. */
         boolean offer() {
             offering = true;
-            noRoom = false;
+            windowFull = false;
             if (deferral == null) {
                 publisher.publish(queue, Objects.requireNonNull(message), this);
             } else {
                 publisher.defer(queue, Objects.requireNonNull(message), deferral, this);
             }
             offering = false;
-            message = noRoom ? message : null;
-            return !noRoom;
+            message = windowFull ? message : null;
+            return !windowFull;
         }
 
         void finish(long sequence, @Nullable PublishRejectedException rejection) {
@@ -85,7 +85,7 @@ final class WriteQueue {
         public void onOutcome(long sequence, @Nullable PublishRejectedException rejection) {
             synchronized (WriteQueue.this) {
                 if (offering && rejection != null && rejection.code() == ErrorCode.THROTTLED) {
-                    noRoom = true;
+                    windowFull = true;
                     return;
                 }
                 finish(sequence, rejection);

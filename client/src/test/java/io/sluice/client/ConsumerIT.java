@@ -95,7 +95,7 @@ class ConsumerIT {
         consume();
         Subscribe subscribe = server.await(Subscribe.class);
         assertThat(subscribe.queue()).isEqualTo("orders/created");
-        assertThat(subscribe.prefetchCount()).isEqualTo(PrefetchCount.LEAST);
+        assertThat(subscribe.prefetchCount()).isEqualTo(PrefetchCount.MIN_COUNT);
         deliver(1, "a", "b");
         Delivery first = next();
         assertThat(first.body()).isEqualTo("a".getBytes(java.nio.charset.StandardCharsets.UTF_8));

@@ -36,7 +36,7 @@ class HeldIT {
     private static final String LIMIT = "publish.messagesPerSecond";
 
     private final AtomicLong nowMs = new AtomicLong();
-    private final WaitTimer patience = new WaitTimer(() -> nowMs.get() * 1_000_000);
+    private final WaitTimer waitTimer = new WaitTimer(() -> nowMs.get() * 1_000_000);
     private FakeServer server;
     private SluiceClient client;
 
@@ -52,7 +52,7 @@ class HeldIT {
             return false;
         };
         ClientOptions options = server.options().build();
-        client = new SluiceClient(options, options.listener(), vertx, false, patience).start();
+        client = new SluiceClient(options, options.listener(), vertx, false, waitTimer).start();
     }
 
     @AfterEach
@@ -65,7 +65,7 @@ class HeldIT {
     private void assertOutlastsAHold(CompletableFuture<?> wait) {
         for (int i = 0; i < 120; i++) {
             server.lastPeer().send(new Held(LIMIT, "tenant"));
-            Eventually.holds("the hold", patience::isHeld);
+            Eventually.holds("the hold", waitTimer::isHeld);
             nowMs.addAndGet(Held.VALID_MS);
         }
         assertThatThrownBy(() -> wait.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);

@@ -77,7 +77,7 @@ class OutboxTest {
 
     @Test
     void sendsAtOnceWhileLittleIsUnderWayAndGathersWhenMuchIs() {
-        for (int i = 0; i < Outbox.FRAMES_UNDER_WAY; i++) {
+        for (int i = 0; i < Outbox.MAX_FRAMES_IN_FLIGHT; i++) {
             append(1);
             assertThat(next().count()).isEqualTo(1);
         }
@@ -153,7 +153,8 @@ class OutboxTest {
         assertNext(5, 6);
         confirm(5, 6);
         assertThat(outbox.pending()).isZero();
-        assertThat(outbox.hasRoom(1, PublisherOptions.DEFAULT.windowBytes())).isTrue();
+        assertThat(outbox.hasCapacity(1, PublisherOptions.DEFAULT.windowBytes()))
+                .isTrue();
     }
 
     @Test
@@ -174,12 +175,12 @@ class OutboxTest {
     @Test
     void boundsMessagesAndBytesButAlwaysTakesOne() {
         outbox = outbox(PublisherOptions.DEFAULT.withWindow(3, 2 * MESSAGE_BYTES));
-        assertThat(outbox.hasRoom(1, 1 << 20)).isTrue();
+        assertThat(outbox.hasCapacity(1, 1 << 20)).isTrue();
         append(2);
-        assertThat(outbox.hasRoom(1, MESSAGE_BYTES)).isFalse();
+        assertThat(outbox.hasCapacity(1, MESSAGE_BYTES)).isFalse();
         next();
         confirm(1, 2);
-        assertThat(outbox.hasRoom(1, MESSAGE_BYTES)).isTrue();
+        assertThat(outbox.hasCapacity(1, MESSAGE_BYTES)).isTrue();
     }
 
     @Test
@@ -206,12 +207,13 @@ class OutboxTest {
         confirm(1, 2);
         confirm(5, 5);
         outbox.disconnected();
-        assertThat(outbox.reopened(10, Long.MAX_VALUE)).isEqualTo(Outbox.Reopened.GOES_ON);
+        assertThat(outbox.reopened(10, Long.MAX_VALUE)).isEqualTo(Outbox.Reopened.CONTINUES);
         assertNext(1, 10);
         assertNext(11, 13);
         confirm(3, 13);
         assertThat(told).containsExactly(1L, 2L, 5L, 3L, 4L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L);
-        assertThat(outbox.hasRoom(1, PublisherOptions.DEFAULT.windowBytes())).isTrue();
+        assertThat(outbox.hasCapacity(1, PublisherOptions.DEFAULT.windowBytes()))
+                .isTrue();
     }
 
     @Test
@@ -221,8 +223,8 @@ class OutboxTest {
         confirm(1, 3);
         outbox.disconnected();
         assertThat(outbox.reopened(2, 0)).isEqualTo(Outbox.Reopened.FORGOTTEN);
-        assertThat(outbox.reopened(3, 0)).isEqualTo(Outbox.Reopened.GOES_ON);
-        assertThat(outbox.reopened(5, 0)).isEqualTo(Outbox.Reopened.GOES_ON);
+        assertThat(outbox.reopened(3, 0)).isEqualTo(Outbox.Reopened.CONTINUES);
+        assertThat(outbox.reopened(5, 0)).isEqualTo(Outbox.Reopened.CONTINUES);
         assertThat(outbox.reopened(6, 0)).isEqualTo(Outbox.Reopened.TAKEN_OVER);
     }
 
@@ -255,7 +257,8 @@ class OutboxTest {
         assertThat(again.firstSequence()).isEqualTo(5);
         confirm(5, 6);
         assertThat(outbox.pending()).isZero();
-        assertThat(outbox.hasRoom(1, PublisherOptions.DEFAULT.windowBytes())).isTrue();
+        assertThat(outbox.hasCapacity(1, PublisherOptions.DEFAULT.windowBytes()))
+                .isTrue();
     }
 
     @Test
@@ -290,7 +293,7 @@ class OutboxTest {
             for (int step = 0; step < 300; step++) {
                 switch (random.nextInt(5)) {
                     case 0, 1 -> {
-                        if (outbox.hasRoom(1, MESSAGE_BYTES)) {
+                        if (outbox.hasCapacity(1, MESSAGE_BYTES)) {
                             append(1);
                             appended++;
                         }
@@ -307,7 +310,7 @@ class OutboxTest {
                         if (random.nextInt(10) == 0) {
                             outbox.disconnected();
                             assertThat(outbox.reopened(lastSent, Long.MAX_VALUE))
-                                    .isEqualTo(Outbox.Reopened.GOES_ON);
+                                    .isEqualTo(Outbox.Reopened.CONTINUES);
                         } else if (random.nextInt(4) == 0 && lastSent > 0) {
                             long first = 1L + random.nextInt((int) lastSent);
                             outbox.setAside(first, first + 2, new DueCallbacks(null));
@@ -318,7 +321,7 @@ class OutboxTest {
             }
             drainAll();
             assertThat(told).as("seed %s", seed).hasSize(appended).doesNotHaveDuplicates();
-            assertThat(outbox.hasRoom(1, 99_999)).isTrue();
+            assertThat(outbox.hasCapacity(1, 99_999)).isTrue();
         }
     }
 

@@ -13,24 +13,24 @@ class PrefetchCountTest {
         for (int ms = 0; ms < 500; ms++) {
             boolean unused = count.received(500, ms * MILLI_NS);
         }
-        assertThat(count.value()).isEqualTo(PrefetchCount.MOST);
+        assertThat(count.value()).isEqualTo(PrefetchCount.MAX_COUNT);
     }
 
     @Test
     void staysLowWhereTheHandlerIsSlow() {
         PrefetchCount count = new PrefetchCount(0);
-        assertThat(count.received(PrefetchCount.LEAST, 0)).isFalse();
+        assertThat(count.received(PrefetchCount.MIN_COUNT, 0)).isFalse();
         for (int ms = 10; ms < 10_000; ms += 10) {
             assertThat(count.received(1, ms * MILLI_NS)).isFalse();
         }
-        assertThat(count.value()).isEqualTo(PrefetchCount.LEAST);
+        assertThat(count.value()).isEqualTo(PrefetchCount.MIN_COUNT);
     }
 
     @Test
     void aFirstBurstSaysNothingAboutTheHandler() {
         PrefetchCount count = new PrefetchCount(0);
-        assertThat(count.received(PrefetchCount.LEAST, 0)).isFalse();
-        assertThat(count.received(PrefetchCount.LEAST, MILLI_NS)).isTrue();
+        assertThat(count.received(PrefetchCount.MIN_COUNT, 0)).isFalse();
+        assertThat(count.received(PrefetchCount.MIN_COUNT, MILLI_NS)).isTrue();
     }
 
     /** As on a long way, or beside others who keep the server busy. */
@@ -43,7 +43,7 @@ class PrefetchCountTest {
             boolean unused = count.received(count.value(), nowNs);
             count.acking(trip, nowNs);
         }
-        assertThat(count.value()).isEqualTo(PrefetchCount.MOST);
+        assertThat(count.value()).isEqualTo(PrefetchCount.MAX_COUNT);
     }
 
     @Test

@@ -91,7 +91,7 @@ class PublisherIT {
         Publisher publisher = client.publisher("orders");
         List<CompletableFuture<Confirmation>> futures = new ArrayList<>();
         List<Publish> frames = new ArrayList<>();
-        for (int i = 0; i <= 2 * Outbox.FRAMES_UNDER_WAY; i++) {
+        for (int i = 0; i <= 2 * Outbox.MAX_FRAMES_IN_FLIGHT; i++) {
             futures.addAll(publish(publisher, i, i + 1));
             frames.add(server.await(Publish.class));
         }

@@ -11,8 +11,8 @@ class WaitTimerTest {
 
     private long nowMs = -5_000;
     private long progressMs = Long.MIN_VALUE;
-    private final WaitTimer patience = new WaitTimer(() -> nowMs * 1_000_000);
-    private final WaitTimer.Wait wait = patience.begin(30_000, Awaited.RESPONSE, () -> progressMs);
+    private final WaitTimer waitTimer = new WaitTimer(() -> nowMs * 1_000_000);
+    private final WaitTimer.Wait wait = waitTimer.begin(30_000, Awaited.RESPONSE, () -> progressMs);
 
     private void assertEndsAfter(WaitTimer.Wait which, long ms) {
         nowMs += ms - 1;
@@ -31,58 +31,58 @@ class WaitTimerTest {
     @Test
     void beginsAgainAtTheEndOfAHoldAndNamesIt() {
         nowMs += 29_000;
-        patience.held(PUBLISH, "queue:g/q", 0);
-        assertThat(patience.explain(1)).endsWith("the limit publish.messagesPerSecond of the queue g/q");
+        waitTimer.held(PUBLISH, "queue:g/q", 0);
+        assertThat(waitTimer.explain(1)).endsWith("the limit publish.messagesPerSecond of the queue g/q");
         assertEndsAfter(wait, 32_000);
-        assertThat(patience.explain(1_000)).isEmpty();
+        assertThat(waitTimer.explain(1_000)).isEmpty();
     }
 
     @Test
     void endsAfterAnHourWithoutProgress() {
-        patience.held(PUBLISH, "tenant", 86_400_000);
+        waitTimer.held(PUBLISH, "tenant", 86_400_000);
         assertEndsAfter(wait, WaitTimer.MAX_HOLD_MS + 30_000);
     }
 
     @Test
     void aHandlerIsExcusedOnlyWhileAPublishHasNoOutcome() {
-        WaitTimer.Wait handler = patience.begin(30_000, Awaited.HANDLER);
-        patience.held(PUBLISH, "tenant", 86_400_000);
-        patience.pendingChanged(0, 1);
+        WaitTimer.Wait handler = waitTimer.begin(30_000, Awaited.HANDLER);
+        waitTimer.held(PUBLISH, "tenant", 86_400_000);
+        waitTimer.pendingChanged(0, 1);
         nowMs += 40_000;
         assertThat(handler.stepMs()).isPositive();
-        patience.pendingChanged(1, 0);
+        waitTimer.pendingChanged(1, 0);
         assertEndsAfter(handler, 30_000);
     }
 
     @Test
     void aHandlerHasTenTimeoutsAtMost() {
-        WaitTimer.Wait handler = patience.begin(30_000, Awaited.HANDLER);
-        patience.held(PUBLISH, "tenant", 86_400_000);
-        patience.pendingChanged(0, 1);
+        WaitTimer.Wait handler = waitTimer.begin(30_000, Awaited.HANDLER);
+        waitTimer.held(PUBLISH, "tenant", 86_400_000);
+        waitTimer.pendingChanged(0, 1);
         assertEndsAfter(handler, 300_000);
     }
 
     @Test
     void aHoldEndsWithItsConnection() {
-        patience.held(PUBLISH, "tenant", 600_000);
+        waitTimer.held(PUBLISH, "tenant", 600_000);
         nowMs += 40_000;
-        patience.disconnected();
+        waitTimer.disconnected();
         assertEndsAfter(wait, 30_000);
     }
 
     @Test
     void aRateOfDeliveriesHoldsOnlyWaitsForDeliveries() {
-        WaitTimer.Wait delivery = patience.begin(30_000, Awaited.DELIVERY);
-        patience.held("deliver.messagesPerSecond", "tenant", 8_000);
+        WaitTimer.Wait delivery = waitTimer.begin(30_000, Awaited.DELIVERY);
+        waitTimer.held("deliver.messagesPerSecond", "tenant", 8_000);
         assertEndsAfter(wait, 30_000);
         assertEndsAfter(delivery, 10_000);
     }
 
     @Test
     void onlyARefusalThatNamesARateIsAHold() {
-        patience.refused("the node is short of disk", 60_000);
-        assertThat(patience.isHeld()).isFalse();
-        patience.refused("limit 'operations.perSecond' of tenant 't' is 1 (burst 1): try again in 8000 ms", 8_000);
+        waitTimer.refused("the node is short of disk", 60_000);
+        assertThat(waitTimer.isHeld()).isFalse();
+        waitTimer.refused("limit 'operations.perSecond' of tenant 't' is 1 (burst 1): try again in 8000 ms", 8_000);
         assertEndsAfter(wait, 40_000);
     }
 }

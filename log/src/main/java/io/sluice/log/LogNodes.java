@@ -24,8 +24,8 @@ public final class LogNodes {
      *
      * @param directories one for each replica: a node's data directory, followed by the log's name
      */
-    public static LogSeed seed(List<Path> folders, LogMembers members, int segmentBytes) throws IOException {
-        return new SeededLog(folders, members, segmentBytes);
+    public static LogSeed seed(List<Path> directories, LogMembers members, int segmentBytes) throws IOException {
+        return new SeededLog(directories, members, segmentBytes);
     }
 
     /**
@@ -41,16 +41,17 @@ public final class LogNodes {
      * Frees some space if the disk is full, so that the node can start. Call it with the data directory locked, before
      * any write.
      */
-    public static void makeRoomToStart(Path dataFolder) {
-        StartupSpace.make(dataFolder);
+    public static void freeSpaceToStart(Path dataFolder) {
+        StartupSpace.free(dataFolder);
     }
 
     /**
      * Opens a scratch directory that contains the files of a {@link io.sluice.log.api.LogBackup.Image}. The files are
      * modified.
      */
-    public static OfflineLog openImage(Path folder, long snapshotIndex, long lastIndex, long term) throws IOException {
-        return WorkingLog.ofImage(folder, snapshotIndex, lastIndex, term);
+    public static OfflineLog openImage(Path directory, long snapshotIndex, long lastIndex, long term)
+            throws IOException {
+        return WorkingLog.ofImage(directory, snapshotIndex, lastIndex, term);
     }
 
     /** Copies a stopped replica into an empty scratch directory. All its entries are treated as committed. */

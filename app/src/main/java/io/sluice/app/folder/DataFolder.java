@@ -84,7 +84,7 @@ public final class DataFolder implements AutoCloseable, OwnVersion {
                         + "; stop that node, or give this node its own directory (--data)");
             }
             try {
-                LogNodes.makeRoomToStart(path);
+                LogNodes.freeSpaceToStart(path);
                 int found = Files.exists(path.resolve(IDENTITY)) ? readableFormat(path, readIdentity(path)) : 0;
                 return new DataFolder(path, lockFile, lock, found, nextBoot(path, nodeId, cluster, heldVersion));
             } catch (IOException | StartRefused e) {

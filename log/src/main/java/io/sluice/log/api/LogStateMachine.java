@@ -69,12 +69,12 @@ public interface LogStateMachine {
     /** A consistent view of the state at one index, which is later written into an empty directory. */
     interface Capture {
         /** Writes the state, and calls the throttle before it writes each part. */
-        void write(Path directory, WritePace pace) throws IOException;
+        void write(Path directory, WriteThrottle throttle) throws IOException;
     }
 
     /** Throttles the writer of a snapshot, so that the disk remains available for appends. */
     @FunctionalInterface
-    interface WritePace {
+    interface WriteThrottle {
         /** Blocks until the given number of bytes may be written. */
         void await(long bytes) throws IOException;
     }

@@ -28,5 +28,6 @@ public interface OfflineLog extends Closeable {
      * @param index the index of that snapshot; positive, and at least {@link #lastIndex}
      * @param directories the replicas' directories, which must be on the file system of the working copy
      */
-    void writeReplicas(LogStateMachine machine, long index, LogMembers members, List<Path> folders) throws IOException;
+    void writeReplicas(LogStateMachine machine, long index, LogMembers members, List<Path> directories)
+            throws IOException;
 }

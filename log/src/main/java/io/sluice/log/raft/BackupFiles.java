@@ -30,14 +30,14 @@ import org.apache.commons.io.FileUtils;
  * only while no read or repair uses it.
  */
 final class BackupFiles {
-    private static final String SEGMENTS = PinnedSegments.FOLDER + "/";
+    private static final String SEGMENTS = PinnedSegments.DIRECTORY + "/";
     private static final int READ_BYTES = 64 << 10;
 
     private final Path log;
-    private final Path folder;
+    private final Path directory;
     private final SegmentStore store;
-    private final Repairs repairs;
-    private final SnapshotPace pace;
+    private final RepairingReader repairs;
+    private final SnapshotRateLimiter throttle;
     private final Map<String, Link> links = new ConcurrentHashMap<>();
 
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
@@ -45,22 +45,24 @@ final class BackupFiles {
     private record Link(Path path, long sizeBytes) {}
 
     /** Deletes the links that an earlier process left. */
-    BackupFiles(Path log, SegmentStore store, Repairs repairs, SnapshotPace pace) throws IOException {
+    BackupFiles(Path log, SegmentStore store, RepairingReader repairs, SnapshotRateLimiter throttle)
+            throws IOException {
         this.log = log;
-        this.folder = log.resolve("snapshots").resolve("backup");
+        this.directory = log.resolve("snapshots").resolve("backup");
         this.store = store;
         this.repairs = repairs;
-        this.pace = pace;
+        this.throttle = throttle;
         release();
     }
 
     /** Links the snapshot and the segments up to {@code lastIndex}. Returns the size of each file by its name. */
     synchronized SortedMap<String, Long> link(long snapshotIndex, long lastIndex) throws IOException {
         release();
-        Files.createDirectories(folder.resolve(SEGMENTS));
+        Files.createDirectories(directory.resolve(SEGMENTS));
         Map<Long, LinkedSegment> wanted = new HashMap<>();
         if (snapshotIndex > 0) {
-            linkSnapshot(SnapshotFiles.folder(log, snapshotIndex)).forEach(each -> wanted.put(each.generation(), each));
+            linkSnapshot(SnapshotFiles.directory(log, snapshotIndex))
+                    .forEach(each -> wanted.put(each.generation(), each));
         }
         for (SegmentInfo segment : store.upTo(lastIndex)) {
             if (segment.lastIndex() > snapshotIndex) {
@@ -75,7 +77,7 @@ final class BackupFiles {
         for (SegmentInfo segment : store.upTo(lastIndex)) {
             LinkedSegment linked = wanted.remove(segment.generation());
             if (linked != null) {
-                Path path = folder.resolve(SEGMENTS + linked.fileName());
+                Path path = directory.resolve(SEGMENTS + linked.fileName());
                 store.link(segment.name(), path);
                 links.put(SEGMENTS + TrimmedSegments.name(linked), new Link(path, TrimmedSegments.usedBytes(path)));
             }
@@ -90,9 +92,9 @@ final class BackupFiles {
 
     /** Links the state, and returns the segments that it refers to. */
     private List<LinkedSegment> linkSnapshot(Path snapshot) throws IOException {
-        for (String file : SnapshotFiles.forceAll(snapshot.resolve(Snapshots.STATE_FOLDER))) {
-            String name = Snapshots.STATE_FOLDER + "/" + file;
-            Path path = folder.resolve(name);
+        for (String file : SnapshotFiles.forceAll(snapshot.resolve(Snapshots.STATE_DIRECTORY))) {
+            String name = Snapshots.STATE_DIRECTORY + "/" + file;
+            Path path = directory.resolve(name);
             Files.createDirectories(path.getParent());
             Files.createLink(path, snapshot.resolve(name));
             links.put(name, new Link(path, Files.size(path)));
@@ -135,7 +137,7 @@ final class BackupFiles {
     byte[] read(String name, long offsetBytes, int maxBytes) throws IOException {
         Link link = find(name);
         ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Math.min(maxBytes, link.sizeBytes() - offsetBytes)));
-        pace.await(bytes.remaining());
+        throttle.await(bytes.remaining());
         use.readLock().lock();
         try (FileLayer.LogFile file = FileLayer.disk().open(link.path(), false)) {
             file.read(bytes, offsetBytes);
@@ -157,7 +159,7 @@ final class BackupFiles {
         links.clear();
         use.writeLock().lock();
         try {
-            FileUtils.deleteDirectory(folder.toFile());
+            FileUtils.deleteDirectory(directory.toFile());
         } finally {
             use.writeLock().unlock();
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Candidacy {
     /** How long a replaying candidate delays granted pre-votes, because an alternative may respond a little later. */
-    static final long HOLD_MS = 100;
+    static final long PRE_VOTE_DELAY_MS = 100;
 
     /** An alternative that is not elected within this time may be unable to reach the other voters. */
     static final long MAX_YIELD_NS = TimeUnit.SECONDS.toNanos(4);

@@ -75,7 +75,7 @@ final class ConsensusNode extends NodeImpl {
             return;
         }
         // JRaft ignores the response if the term has changed meanwhile.
-        CompletableFuture.delayedExecutor(Candidacy.HOLD_MS, TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(Candidacy.PRE_VOTE_DELAY_MS, TimeUnit.MILLISECONDS)
                 .execute(() -> {
                     if (!candidacy.yields(System.nanoTime())) {
                         super.handlePreVoteResponse(voter, term, response);

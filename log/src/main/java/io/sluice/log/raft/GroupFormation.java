@@ -38,7 +38,7 @@ final class GroupFormation {
     private static final long ASK_TIMEOUT_MS = 2_000;
     private static final long FIRST_PAUSE_MS = 25;
     private static final long PAUSE_MS = 250;
-    private static final int PAUSES_BETWEEN_LINES = 20;
+    private static final int PAUSES_PER_LOG_LINE = 20;
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     private final String log;
@@ -95,16 +95,16 @@ final class GroupFormation {
     }
 
     private Replica step(Replica replica, Map<String, @Nullable Answer> answers) throws IOException {
-        String holder = firstPast(answers, Stage.FORMING);
+        String nodeWithLog = firstPast(answers, Stage.FORMING);
         if (replica.stage() == Stage.FORMING) {
-            return holder != null || allAtLeast(answers, Stage.FORMING)
+            return nodeWithLog != null || allAtLeast(answers, Stage.FORMING)
                     ? file.write(Stage.MEMBER, ReplicaFile.FIRST_INCARNATION)
                     : replica;
         }
-        if (holder != null) {
+        if (nodeWithLog != null) {
             // One of the first learners may lead by now.
             answers.putAll(ask(members.learners()));
-            return file.write(Stage.JOINING, newIncarnation(holder, answers));
+            return file.write(Stage.JOINING, newIncarnation(nodeWithLog, answers));
         }
         boolean partOfForming =
                 members.voters().contains(self) || members.learners().contains(self);
@@ -132,9 +132,9 @@ final class GroupFormation {
      * Returns a new incarnation number. It is the current time in seconds, which makes it unique. It is also above
      * every incarnation that the leader reports, so it is the newest even if a clock went back.
      */
-    private int newIncarnation(String holder, Map<String, @Nullable Answer> answers) throws IOException {
+    private int newIncarnation(String nodeWithLog, Map<String, @Nullable Answer> answers) throws IOException {
         if (hadVote(answers) && !replace) {
-            throw new IOException("this node has nothing of log " + log + ", but node " + holder
+            throw new IOException("this node has nothing of log " + log + ", but node " + nodeWithLog
                     + " has it: the data directory is not the one that this node had, or its content is lost. "
                     + "Start with the right directory, or with --replace to bring the replica back from the others. "
                     + "If the whole directory is empty, the setting node.replaceIfEmpty does the same");
@@ -190,7 +190,7 @@ final class GroupFormation {
         if (closed.getAsBoolean()) {
             throw new IOException("the node is closed while log " + log + " waits for its peers");
         }
-        if (round % PAUSES_BETWEEN_LINES == PAUSES_BETWEEN_LINES - 1) {
+        if (round % PAUSES_PER_LOG_LINE == PAUSES_PER_LOG_LINE - 1) {
             List<String> missing = new ArrayList<>();
             answers.forEach((node, answer) -> {
                 if (answer == null || answer.stage() == Stage.NONE) {

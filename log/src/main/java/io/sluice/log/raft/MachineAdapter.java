@@ -25,9 +25,9 @@ import java.time.Duration;
 final class MachineAdapter implements StateMachine {
     private final LogStateMachine machine;
     private final Snapshots snapshots;
-    private final FatalOnce fatal;
+    private final FatalErrorReporter fatal;
     private final String self;
-    private final OwnDisk disk;
+    private final LocalWriteBarrier disk;
     private final RunningCalls calls;
     /** Cached here, because asking JRaft would wait for its lock, which it keeps during an fsync. */
     private volatile String leader = "";
@@ -47,8 +47,8 @@ final class MachineAdapter implements StateMachine {
             String self,
             LogStateMachine machine,
             Snapshots snapshots,
-            OwnDisk disk,
-            FatalOnce fatal,
+            LocalWriteBarrier disk,
+            FatalErrorReporter fatal,
             RunningCalls calls) {
         this.calls = calls;
         this.self = self;
@@ -141,7 +141,7 @@ final class MachineAdapter implements StateMachine {
         try {
             snapshots.restore(machine, Path.of(reader.getPath()), reader.load().getLastIncludedIndex());
             if (hasFollowed) {
-                // JRaft leaves the reader of an installed snapshot open, which would keep its folder and segments.
+                // JRaft leaves the reader of an installed snapshot open, which would keep its directory and segments.
                 reader.close();
             }
             return true;

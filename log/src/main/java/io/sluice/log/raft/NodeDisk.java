@@ -15,16 +15,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages a node's data directory and its disk space. It locks the directory, checks that hard links work, maintains
- * the {@link HeldSpace}, and deletes surplus spare files. While less than the reserve is free, it makes every log free
- * its dead segments. Safe for any thread.
+ * the {@link EmergencySpace}, and deletes surplus spare files. While less than the reserve is free, it makes every log
+ * free its dead segments. Safe for any thread.
  */
 final class NodeDisk implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDisk.class);
     private static final int CLOSE_TIMEOUT_S = 30;
 
-    private final Path folder;
+    private final Path directory;
     private final SpareSpace spare;
-    private final HeldSpace held;
+    private final EmergencySpace emergencySpace;
     private final FileLayer files;
     private final Closeable lock;
     private final List<Reclaimer> logs = new CopyOnWriteArrayList<>();
@@ -37,25 +37,26 @@ final class NodeDisk implements Closeable {
     /** Whether a step of {@link #shrink} is scheduled. Confined to the thread. */
     private boolean shrinking;
 
-    NodeDisk(FileLayer plain, Path folder, long reserveBytes) throws IOException {
-        this.folder = folder;
-        this.spare = new SpareSpace(reserveBytes, () -> freeBytes(plain, folder));
-        this.held = new HeldSpace(folder, reserveBytes, () -> freeBytes(plain, folder), () -> spare.deleteOne(true));
-        this.files = new FilesWithRoom(plain, held);
-        plain.createDirectories(folder);
-        this.lock = plain.lock(folder);
+    NodeDisk(FileLayer plain, Path directory, long reserveBytes) throws IOException {
+        this.directory = directory;
+        this.spare = new SpareSpace(reserveBytes, () -> freeBytes(plain, directory));
+        this.emergencySpace = new EmergencySpace(
+                directory, reserveBytes, () -> freeBytes(plain, directory), () -> spare.deleteOne(true));
+        this.files = new SpaceFreeingFiles(plain, emergencySpace);
+        plain.createDirectories(directory);
+        this.lock = plain.lock(directory);
         try {
             tryHardLink();
         } catch (IOException e) {
             lock.close();
             throw e;
         }
-        var unused = thread.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::checkSpace, 0, 1, TimeUnit.SECONDS);
     }
 
     private void tryHardLink() throws IOException {
-        Path first = folder.resolve("link-test.tmp");
-        Path second = folder.resolve("link-test-2.tmp");
+        Path first = directory.resolve("link-test.tmp");
+        Path second = directory.resolve("link-test-2.tmp");
         files.delete(second);
         files.create(first).close();
         try {
@@ -63,8 +64,8 @@ final class NodeDisk implements Closeable {
             files.delete(second);
         } catch (IOException | UnsupportedOperationException e) {
             // The cause is omitted, because the command line shows only the innermost message.
-            throw new IOException("snapshots need hard links, and none can be created in " + folder + " (" + e.getMessage()
-                    + "): put the data directory on a file system such as ext4, XFS, APFS or NTFS");
+            throw new IOException("snapshots need hard links, and none can be created in " + directory + " ("
+                    + e.getMessage() + "): put the data directory on a file system such as ext4, XFS, APFS or NTFS");
         } finally {
             files.delete(first);
         }
@@ -74,14 +75,14 @@ final class NodeDisk implements Closeable {
         return files;
     }
 
-    HeldSpace held() {
-        return held;
+    EmergencySpace emergencySpace() {
+        return emergencySpace;
     }
 
     /** Returns the free bytes, or {@link Long#MAX_VALUE} if the file system does not report them. */
-    private static long freeBytes(FileLayer files, Path folder) {
+    private static long freeBytes(FileLayer files, Path directory) {
         try {
-            return files.freeBytes(folder);
+            return files.freeBytes(directory);
         } catch (IOException e) {
             return Long.MAX_VALUE;
         }
@@ -97,17 +98,17 @@ final class NodeDisk implements Closeable {
         return spare.bytes();
     }
 
-    private void look() {
+    private void checkSpace() {
         try {
             logs.removeIf(Reclaimer::isClosed);
-            boolean isShort = spare.look();
-            held.refill();
+            boolean isShort = spare.checkSpace();
+            emergencySpace.refill();
             logs.forEach(log -> log.step(isShort));
             if (!shrinking) {
                 shrink();
             }
         } catch (RuntimeException e) {
-            LOG.warn("the disk space of {} could not be managed", folder, e);
+            LOG.warn("the disk space of {} could not be managed", directory, e);
         }
     }
 
@@ -124,7 +125,7 @@ final class NodeDisk implements Closeable {
         thread.shutdown();
         try (lock) {
             if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("{}: work on disk space did not end within {} s", folder, CLOSE_TIMEOUT_S);
+                LOG.warn("{}: work on disk space did not end within {} s", directory, CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The manifest has a line for each file: first index, last index, live bytes, generation (hexadecimal).
  */
 final class PinnedSegments {
-    static final String FOLDER = "segments";
+    static final String DIRECTORY = "segments";
     static final String MANIFEST = "segments.manifest";
     private static final int COLUMNS = 4;
 
@@ -57,19 +57,19 @@ final class PinnedSegments {
 
     /** Writes the links and the manifest into a snapshot's directory, and fsyncs them. Returns their relative names. */
     List<String> write(SegmentStore store, Path snapshot) throws IOException {
-        Path folder = Files.createDirectories(snapshot.resolve(FOLDER));
+        Path directory = Files.createDirectories(snapshot.resolve(DIRECTORY));
         List<String> names = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         for (Pinned one : pinned) {
             LinkedSegment linked = one.linked();
-            store.link(one.segment().name(), folder.resolve(linked.fileName()));
-            names.add(FOLDER + "/" + linked.fileName());
+            store.link(one.segment().name(), directory.resolve(linked.fileName()));
+            names.add(DIRECTORY + "/" + linked.fileName());
             lines.add(linked.firstIndex() + " " + linked.lastIndex() + " " + one.liveBytes() + " "
                     + Long.toHexString(linked.generation()));
         }
         Path manifest = Files.write(snapshot.resolve(MANIFEST), lines);
         SnapshotFiles.force(manifest);
-        SnapshotFiles.force(folder);
+        SnapshotFiles.force(directory);
         SnapshotFiles.force(snapshot);
         names.add(MANIFEST);
         return names;
@@ -81,7 +81,7 @@ final class PinnedSegments {
      */
     static LocalFileMeta metaOf(String file) {
         LocalFileMeta.Builder meta = LocalFileMeta.newBuilder();
-        return file.startsWith(FOLDER + "/") ? meta.setChecksum(file).build() : meta.build();
+        return file.startsWith(DIRECTORY + "/") ? meta.setChecksum(file).build() : meta.build();
     }
 
     /** Reads a snapshot's manifest. Returns null if the snapshot is from a release that did not link segments. */

@@ -26,9 +26,9 @@ final class RaftHealth implements LogHealth {
     private final RunningCalls applying = new RunningCalls();
 
     /** @param logs a live list of the open logs */
-    RaftHealth(WatchedFiles files, Path folder, List<RaftLog> logs, PeerCalls peers) {
+    RaftHealth(WatchedFiles files, Path directory, List<RaftLog> logs, PeerCalls peers) {
         this.files = files;
-        this.probe = folder.resolve("probe.tmp");
+        this.probe = directory.resolve("probe.tmp");
         this.logs = logs;
         this.peers = peers;
     }

@@ -66,7 +66,7 @@ final class RaftLog implements ReplicatedLog {
     record Parts(
             String name,
             SegmentStore store,
-            Repairs repairs,
+            RepairingReader repairs,
             MachineAdapter machine,
             Snapshots snapshots,
             LongSupplier freeBytes,

@@ -70,7 +70,7 @@ public final class RaftLogNode implements LogNode {
      * After this time without acknowledged bytes, a connection is closed and reopened. TCP would retransmit at growing
      * intervals, so after a network partition the connection would stay broken for as long again.
      */
-    private static final int UNTAKEN_TIMEOUT_MS = 3_000;
+    private static final int TCP_USER_TIMEOUT_MS = 3_000;
 
     private static final int STOP_SNAPSHOTS_MS = 2_000;
     private static final int FRAME_OVERHEAD_BYTES = 2 << 20;
@@ -86,16 +86,16 @@ public final class RaftLogNode implements LogNode {
     private final ExecutorService installThreads;
     private final RemoteEntries remote;
     private final SnapshotReads snapshotReads;
-    private final SnapshotPace sending;
-    private final SnapshotPace receiving;
-    private final SnapshotPace writing;
-    private final SnapshotPace backingUp;
+    private final SnapshotRateLimiter sending;
+    private final SnapshotRateLimiter receiving;
+    private final SnapshotRateLimiter writing;
+    private final SnapshotRateLimiter backingUp;
     private final Map<String, LogBackup> backups = new ConcurrentHashMap<>();
     private final PeerCalls calls;
     private final RaftHealth health;
-    private final MemberDesk desk = new MemberDesk(this::replicaFile);
+    private final MemberQueries memberQueries = new MemberQueries(this::replicaFile);
     private final List<RaftLog> logs = new CopyOnWriteArrayList<>();
-    private final Map<String, Joining> joining = new ConcurrentHashMap<>();
+    private final Map<String, JoinRequester> joining = new ConcurrentHashMap<>();
     private volatile BiConsumer<String, String> removed = (log, why) -> {};
     private volatile boolean closing;
     private boolean closed;
@@ -110,7 +110,7 @@ public final class RaftLogNode implements LogNode {
         this.transport = RpcTransport.open(
                 new NetClientOptions(options.client())
                         .setConnectTimeout(CONNECT_TIMEOUT_MS)
-                        .setTcpUserTimeout(UNTAKEN_TIMEOUT_MS),
+                        .setTcpUserTimeout(TCP_USER_TIMEOUT_MS),
                 new PeerGreeting(options.clusterName(), options.nodeId(), options.secretIds()),
                 Peers.clusterId(options.clusterName()),
                 new ConcurrentHashMap<>(peers.addresses()),
@@ -119,20 +119,20 @@ public final class RaftLogNode implements LogNode {
         this.rpcThreads = threads("log-rpc", RPC_THREADS);
         this.snapshotReads = new SnapshotReads(rpcThreads);
         this.installThreads = threads("log-install", INSTALL_THREADS);
-        long pace = options.settings().snapshotBytesPerSecond();
-        this.sending = new SnapshotPace(pace, System::nanoTime);
-        this.receiving = new SnapshotPace(pace, System::nanoTime);
-        this.backingUp = new SnapshotPace(pace, System::nanoTime);
-        this.writing = new SnapshotPace(pace, System::nanoTime);
+        long throttle = options.settings().snapshotBytesPerSecond();
+        this.sending = new SnapshotRateLimiter(throttle, System::nanoTime);
+        this.receiving = new SnapshotRateLimiter(throttle, System::nanoTime);
+        this.backingUp = new SnapshotRateLimiter(throttle, System::nanoTime);
+        this.writing = new SnapshotRateLimiter(throttle, System::nanoTime);
         NetServerOptions listen =
                 new NetServerOptions(options.server()).setHost(options.host()).setPort(options.raftPort());
-        listen.setTcpUserTimeout(UNTAKEN_TIMEOUT_MS);
+        listen.setTcpUserTimeout(TCP_USER_TIMEOUT_MS);
         listen.setReadIdleTimeout(IDLE_S).setIdleTimeoutUnit(TimeUnit.SECONDS);
         listen.setSslHandshakeTimeout(HANDSHAKE_S).setSslHandshakeTimeoutUnit(TimeUnit.SECONDS);
         this.server = new VertxRpcServer(listen, transport, rpcThreads, installThreads);
         this.remote = new RemoteEntries(options.nodeId(), transport);
         server.serveEntries(RemoteEntries.READER, remote::answer);
-        this.calls = new PeerCalls(options.nodeId(), transport, rpcThreads, desk::answer);
+        this.calls = new PeerCalls(options.nodeId(), transport, rpcThreads, memberQueries::answer);
         this.health = new RaftHealth(files, options.dataFolder(), logs, calls);
     }
 
@@ -180,7 +180,7 @@ public final class RaftLogNode implements LogNode {
                         members,
                         options.replace(),
                         file,
-                        peer -> MemberDesk.ask(calls, peer, stageQuery),
+                        peer -> MemberQueries.ask(calls, peer, stageQuery),
                         () -> closing)
                 .decide();
         boolean formed = replica.stage() == Stage.MEMBER && replica.incarnation() == ReplicaFile.FIRST_INCARNATION;
@@ -205,16 +205,16 @@ public final class RaftLogNode implements LogNode {
     }
 
     private synchronized void join(String name, Replica replica, ReplicaFile file, RaftLog log) {
-        Joining joiner = new Joining(
-                new Joining.Parts(
+        JoinRequester joiner = new JoinRequester(
+                new JoinRequester.Parts(
                         transport.vertx(),
                         name,
                         options.nodeId(),
                         transport.addresses(),
-                        (peer, question) -> MemberDesk.ask(calls, peer, question)),
+                        (peer, question) -> MemberQueries.ask(calls, peer, question)),
                 replica,
                 file,
-                new Joining.Watched() {
+                new JoinRequester.LocalReplica() {
                     @Override
                     public long lastIndex() {
                         return log.status().lastIndex();
@@ -247,23 +247,33 @@ public final class RaftLogNode implements LogNode {
         // the same one.
         NodeManager.getInstance().addAddress(self.getEndpoint());
         LogSettings settings = options.settings();
-        Path folder = options.dataFolder().resolve(name);
-        FatalOnce failure = new FatalOnce(name, fatal);
-        Repairs repairs = new Repairs(name, disk.files(), remote);
+        Path directory = options.dataFolder().resolve(name);
+        FatalErrorReporter failure = new FatalErrorReporter(name, fatal);
+        RepairingReader repairs = new RepairingReader(name, disk.files(), remote);
         SegmentStore store = openStore(name, repairs, failure, machine);
         remote.serve(name, store);
         RaftNodeOptions raft = new RaftNodeOptions(transport, machine::mayLead);
         SnapshotRule rule =
                 new SnapshotRule(settings, () -> raft.lowestMissing(Long.MAX_VALUE), store::isActiveSegmentNearlyFull);
         Snapshots snapshots = new Snapshots(
-                name, store, repairs, rule, settings.relocateBelowPercent(), new Snapshots.Disk(writing, disk.held()));
+                name,
+                store,
+                repairs,
+                rule,
+                settings.relocateBelowPercent(),
+                new Snapshots.Disk(writing, disk.emergencySpace()));
         MachineAdapter adapter = new MachineAdapter(
-                options.nodeId(), machine, snapshots, new OwnDisk(store::lastIndex), failure, health.applying());
+                options.nodeId(),
+                machine,
+                snapshots,
+                new LocalWriteBarrier(store::lastIndex),
+                failure,
+                health.applying());
         SegmentLogStorage storage = new SegmentLogStorage(
                 store, repairs, failure, owner(file, adapter, snapshots), LogMeters.appends(meters, name));
         RaftServices services = new RaftServices(
                 storage,
-                new RaftMetaFile(new SmallFile(disk.files(), folder.resolve("vote")), failure),
+                new RaftMetaFile(new SmallFile(disk.files(), directory.resolve("vote")), failure),
                 receiving.waiting());
         ConsensusNode node = new ConsensusNode(groupId(name), self, store);
         RaftLog log = new RaftLog(
@@ -272,26 +282,27 @@ public final class RaftLogNode implements LogNode {
                 storage);
         machine.readFrom(log.reader());
         snapshots.start(node::snapshot);
-        if (!node.init(RaftSettings.of(raft, folder, initial, adapter, services, sending))) {
+        if (!node.init(RaftSettings.of(raft, directory, initial, adapter, services, sending))) {
             log.close();
             throw failure.openFailure();
         }
         logs.add(log);
-        BackupFiles links = new BackupFiles(folder, store, repairs, backingUp);
+        BackupFiles links = new BackupFiles(directory, store, repairs, backingUp);
         backups.put(name, new RaftBackup(options.clusterName(), log, node, adapter, links));
         disk.watch(log, store);
-        desk.opened(name, new ReplicaAdmission(log.membership(), () -> whereIs(log.leader())));
+        memberQueries.opened(name, new ReplicaAdmission(log.membership(), () -> whereIs(log.leader())));
         failure.opened();
         LogMeters.register(meters, log, store.spares());
         return log;
     }
 
-    private SegmentStore openStore(String name, Repairs repairs, FatalOnce failure, LogStateMachine machine)
+    private SegmentStore openStore(
+            String name, RepairingReader repairs, FatalErrorReporter failure, LogStateMachine machine)
             throws IOException {
-        Path folder = options.dataFolder().resolve(name).resolve("segments");
+        Path directory = options.dataFolder().resolve(name).resolve("segments");
         SegmentOptions bounds = segmentOptions(options.settings()).withPlainBytes(machine::plainBytes);
         PoolOwner owner = LogMeters.poolOwner(meters, name, snapshotReads);
-        return repairs.reading(() -> SegmentStore.open(disk.files(), folder, bounds, failure::report, owner));
+        return repairs.reading(() -> SegmentStore.open(disk.files(), directory, bounds, failure::report, owner));
     }
 
     private String whereIs(String node) {
@@ -359,7 +370,7 @@ public final class RaftLogNode implements LogNode {
 
     @Override
     public boolean isJoining(String name) {
-        Joining joiner = joining.get(name);
+        JoinRequester joiner = joining.get(name);
         return joiner != null && !joiner.hasJoined();
     }
 
@@ -378,29 +389,29 @@ public final class RaftLogNode implements LogNode {
 
     @Override
     public synchronized void drop(String name) throws IOException {
-        Path folder = options.dataFolder().resolve(name);
-        Optional.ofNullable(joining.remove(name)).ifPresent(Joining::close);
-        desk.closed(name);
+        Path directory = options.dataFolder().resolve(name);
+        Optional.ofNullable(joining.remove(name)).ifPresent(JoinRequester::close);
+        memberQueries.closed(name);
         backups.remove(name);
         List<RaftLog> dropped =
                 logs.stream().filter(log -> log.name().equals(name)).toList();
         dropped.forEach(ReplicatedLog::close);
         logs.removeAll(dropped);
-        if (Files.exists(folder)) {
+        if (Files.exists(directory)) {
             // Rename first, because a partly deleted directory would look like a replica that has lost data.
             Path gone = options.dataFolder().resolve(name + ".gone");
             delete(gone);
-            Files.move(folder, gone);
+            Files.move(directory, gone);
             delete(gone);
             LOG.info("log {} has moved to other nodes; its directory on this node is deleted", name);
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    private static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -450,7 +461,7 @@ public final class RaftLogNode implements LogNode {
             return;
         }
         closed = true;
-        joining.values().forEach(Joining::close);
+        joining.values().forEach(JoinRequester::close);
         logs.forEach(ReplicatedLog::close);
         logs.clear();
         server.shutdown();

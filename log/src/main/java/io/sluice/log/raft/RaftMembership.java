@@ -134,7 +134,7 @@ final class RaftMembership implements LogMembership {
 
     @Override
     public CompletionStage<Void> addLearner(LogMember learner) {
-        return guarded(() -> {
+        return afterLastChange(() -> {
             LogConfiguration now = newest();
             if (now.voters().contains(learner)) {
                 return CompletableFuture.completedFuture(null);
@@ -151,7 +151,7 @@ final class RaftMembership implements LogMembership {
 
     @Override
     public CompletionStage<Void> promote(LogMember member) {
-        return guarded(() -> {
+        return afterLastChange(() -> {
             LogConfiguration now = newest();
             if (now.voters().contains(member)) {
                 return CompletableFuture.completedFuture(null);
@@ -183,7 +183,7 @@ final class RaftMembership implements LogMembership {
 
     @Override
     public CompletionStage<Void> remove(String gone) {
-        return guarded(() -> {
+        return afterLastChange(() -> {
             LogConfiguration now = newest();
             if (now.newestIncarnation(gone) == 0) {
                 return CompletableFuture.completedFuture(null);
@@ -218,7 +218,7 @@ final class RaftMembership implements LogMembership {
 
     private CompletableFuture<Void> changeTo(String what, Configuration wanted) {
         CompletableFuture<Void> changed = change(what, done -> node.changePeers(wanted, done));
-        nudge(changed);
+        appendUntilDone(changed);
         return changed;
     }
 
@@ -227,18 +227,18 @@ final class RaftMembership implements LogMembership {
      * replica responds to an entry. An up-to-date replica may respond before JRaft starts to check, and an idle log has
      * no further entry.
      */
-    private void nudge(CompletableFuture<Void> changed) {
+    private void appendUntilDone(CompletableFuture<Void> changed) {
         CompletableFuture.delayedExecutor(NUDGE_MS, TimeUnit.MILLISECONDS).execute(() -> {
             if (!changed.isDone()) {
                 appendNothing.run();
-                nudge(changed);
+                appendUntilDone(changed);
             }
         });
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(String target) {
-        return guarded(() -> {
+        return afterLastChange(() -> {
             LogMember member = newest().voters().stream()
                     .filter(voter -> voter.node().equals(target))
                     .findFirst()
@@ -284,14 +284,14 @@ final class RaftMembership implements LogMembership {
      * Runs a change after the previous one has ended. Each change specifies all members, so a concurrent change could
      * undo another.
      */
-    private synchronized CompletableFuture<Void> guarded(Supplier<CompletableFuture<Void>> change) {
+    private synchronized CompletableFuture<Void> afterLastChange(Supplier<CompletableFuture<Void>> change) {
         CompletableFuture<Void> next =
-                lastChange.handle((none, failure) -> null).thenCompose(ended -> begun(change));
+                lastChange.handle((none, failure) -> null).thenCompose(ended -> startChange(change));
         lastChange = next;
         return next;
     }
 
-    private CompletableFuture<Void> begun(Supplier<CompletableFuture<Void>> change) {
+    private CompletableFuture<Void> startChange(Supplier<CompletableFuture<Void>> change) {
         try {
             return change.get();
         } catch (MembershipException refused) {

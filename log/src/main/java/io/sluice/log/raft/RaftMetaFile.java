@@ -16,12 +16,12 @@ import java.nio.charset.StandardCharsets;
  */
 final class RaftMetaFile implements RaftMetaStorage {
     private final SmallFile file;
-    private final FatalOnce fatal;
+    private final FatalErrorReporter fatal;
     private boolean closed;
     private long term;
     private PeerId votedFor = PeerId.emptyPeer();
 
-    RaftMetaFile(SmallFile file, FatalOnce fatal) {
+    RaftMetaFile(SmallFile file, FatalErrorReporter fatal) {
         this.file = file;
         this.fatal = fatal;
     }

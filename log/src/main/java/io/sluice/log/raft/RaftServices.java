@@ -19,7 +19,7 @@ record RaftServices(LogStorage log, RaftMetaStorage meta, SnapshotThrottle recei
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new PacedSnapshotStorage(options.getSnapshotUri(), options.getRaftOptions(), receiving);
+        return new ThrottledSnapshotStorage(options.getSnapshotUri(), options.getRaftOptions(), receiving);
     }
 
     @Override

@@ -22,17 +22,17 @@ final class RaftSettings {
 
     static NodeOptions of(
             RaftNodeOptions node,
-            Path folder,
+            Path directory,
             Configuration initial,
             MachineAdapter machine,
             RaftServices services,
-            SnapshotPace sending) {
+            SnapshotRateLimiter sending) {
         node.setServiceFactory(services);
         node.setFsm(machine);
         node.setInitialConf(initial);
         node.setLogUri("segments");
         node.setRaftMetaUri("vote");
-        node.setSnapshotUri(folder.resolve("snapshots").toString());
+        node.setSnapshotUri(directory.resolve("snapshots").toString());
         // Snapshots are taken by log bytes, not by time.
         node.setSnapshotIntervalSecs(0);
         node.setSnapshotThrottle(sending);

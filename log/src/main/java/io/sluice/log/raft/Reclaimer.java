@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
-    private static final long SHORTEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
     /** The pause after a snapshot, as a multiple of its duration, so that a large state is written less often. */
     private static final int PAUSE_PER_WORK = 10;
 
@@ -58,7 +58,7 @@ final class Reclaimer {
 
     private void ended(long beganNs) {
         long nowNs = System.nanoTime();
-        dueNs = nowNs + Math.max(SHORTEST_PAUSE_NS, PAUSE_PER_WORK * (nowNs - beganNs));
+        dueNs = nowNs + Math.max(MIN_PAUSE_NS, PAUSE_PER_WORK * (nowNs - beganNs));
         working = false;
     }
 }

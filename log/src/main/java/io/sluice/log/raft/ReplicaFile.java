@@ -18,17 +18,17 @@ final class ReplicaFile {
     private static final byte FORMAT = 1;
 
     private final FileLayer files;
-    private final Path folder;
+    private final Path directory;
     private final SmallFile file;
     /** The content of the file on disk. */
     private Replica replica = new Replica(Stage.NONE, 0);
 
     private boolean hasEntries;
 
-    ReplicaFile(FileLayer files, Path folder) {
+    ReplicaFile(FileLayer files, Path directory) {
         this.files = files;
-        this.folder = folder;
-        this.file = new SmallFile(files, folder.resolve("replica"));
+        this.directory = directory;
+        this.file = new SmallFile(files, directory.resolve("replica"));
     }
 
     /** How far a replica has progressed in joining its group. */
@@ -67,7 +67,7 @@ final class ReplicaFile {
     synchronized Replica read() throws IOException {
         ByteBuffer saved = file.read();
         boolean hasVote = files.exists(vote());
-        boolean hasSegments = !files.list(folder.resolve("segments")).isEmpty();
+        boolean hasSegments = !files.list(directory.resolve("segments")).isEmpty();
         if (saved == null) {
             if (hasVote) {
                 // The directory was written by a release without incarnations.
@@ -93,17 +93,18 @@ final class ReplicaFile {
     private Replica decode(ByteBuffer saved) throws IOException {
         byte format = saved.get();
         if (format != FORMAT) {
-            throw new IOException(folder + " was written by a newer release (replica file of format " + format + ")");
+            throw new IOException(
+                    directory + " was written by a newer release (replica file of format " + format + ")");
         }
         return new Replica(Stage.values()[saved.get()], saved.getInt());
     }
 
     private IOException lost(String what) {
-        return new IOException("the replica in " + folder + " has lost " + what
+        return new IOException("the replica in " + directory + " has lost " + what
                 + ": it must not vote again under its old identity. Move the directory away and start with --replace");
     }
 
-    /** Makes an empty folder a member under the first incarnation. */
+    /** Makes an empty directory a member under the first incarnation. */
     synchronized void createMember() throws IOException {
         if (read().stage() == Stage.NONE) {
             write(Stage.MEMBER, FIRST_INCARNATION);
@@ -111,7 +112,7 @@ final class ReplicaFile {
     }
 
     synchronized Replica write(Stage stage, int incarnation) throws IOException {
-        files.createDirectories(folder);
+        files.createDirectories(directory);
         if (stage != Stage.FORMING && !files.exists(vote())) {
             RaftMetaFile.saveFirst(new SmallFile(files, vote()));
         }
@@ -141,6 +142,6 @@ final class ReplicaFile {
     }
 
     private Path vote() {
-        return folder.resolve("vote");
+        return directory.resolve("vote");
     }
 }

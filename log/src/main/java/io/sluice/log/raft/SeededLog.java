@@ -28,19 +28,19 @@ public final class SeededLog implements LogSeed {
     private static final int BATCH_BYTES = 4 << 20;
 
     private final FileLayer files = FileLayer.configured();
-    private final List<Path> folders;
+    private final List<Path> directories;
     private final List<SegmentStore> stores = new ArrayList<>();
     private final List<LogRecord> batch = new ArrayList<>();
     private long batchBytes;
     private long lastIndex;
 
     /** @param directories one for each replica; none of them may contain a log yet */
-    public SeededLog(List<Path> folders, LogMembers members, int segmentBytes) throws IOException {
-        this.folders = List.copyOf(folders);
-        for (Path folder : folders) {
+    public SeededLog(List<Path> directories, LogMembers members, int segmentBytes) throws IOException {
+        this.directories = List.copyOf(directories);
+        for (Path directory : directories) {
             // Background failures are ignored: if a spare segment cannot be prepared, the append that needs it fails.
             SegmentOptions options = new SegmentOptions(segmentBytes, /* spareSegments= */ 0, /* tailCacheBytes= */ 0);
-            stores.add(SegmentStore.open(files, folder.resolve("segments"), options, failure -> {}));
+            stores.add(SegmentStore.open(files, directory.resolve("segments"), options, failure -> {}));
         }
         Configuration founders = Peers.configuration(members);
         LogEntry first = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
@@ -75,14 +75,14 @@ public final class SeededLog implements LogSeed {
     public void finish() throws IOException {
         flush();
         close();
-        for (Path folder : folders) {
-            makeMember(files, folder, TERM);
+        for (Path directory : directories) {
+            makeMember(files, directory, TERM);
         }
     }
 
-    static void makeMember(FileLayer files, Path folder, long term) throws IOException {
-        RaftMetaFile.saveUnvoted(new SmallFile(files, folder.resolve("vote")), term);
-        ReplicaFile replica = new ReplicaFile(files, folder);
+    static void makeMember(FileLayer files, Path directory, long term) throws IOException {
+        RaftMetaFile.saveUnvoted(new SmallFile(files, directory.resolve("vote")), term);
+        ReplicaFile replica = new ReplicaFile(files, directory);
         replica.write(ReplicaFile.Stage.MEMBER, ReplicaFile.FIRST_INCARNATION);
         replica.noteEntries();
     }

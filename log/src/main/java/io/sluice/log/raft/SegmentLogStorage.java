@@ -38,8 +38,8 @@ final class SegmentLogStorage implements LogStorage {
     private static final int FORCES_AT_A_START = 4;
 
     private final SegmentStore store;
-    private final Repairs repairs;
-    private final FatalOnce fatal;
+    private final RepairingReader repairs;
+    private final FatalErrorReporter fatal;
     private final Owner owner;
     private final Meters.Timer appends;
     private final AtomicLong writingNs = new AtomicLong();
@@ -60,7 +60,8 @@ final class SegmentLogStorage implements LogStorage {
     }
 
     /** @param appends times each write with its fsync */
-    SegmentLogStorage(SegmentStore store, Repairs repairs, FatalOnce fatal, Owner owner, Meters.Timer appends) {
+    SegmentLogStorage(
+            SegmentStore store, RepairingReader repairs, FatalErrorReporter fatal, Owner owner, Meters.Timer appends) {
         this.store = store;
         this.repairs = repairs;
         this.fatal = fatal;
@@ -181,8 +182,8 @@ final class SegmentLogStorage implements LogStorage {
         return writingNs.get();
     }
 
-    void onWrite(WriteListener told) {
-        listener = told;
+    void onWrite(WriteListener newListener) {
+        listener = newListener;
     }
 
     private static LogRecord record(LogEntry entry) {

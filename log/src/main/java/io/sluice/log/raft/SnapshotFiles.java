@@ -23,9 +23,9 @@ public final class SnapshotFiles {
     }
 
     /** Fsyncs a directory and everything below it. Returns the relative names of the files. */
-    static List<String> forceAll(Path folder) throws IOException {
+    static List<String> forceAll(Path directory) throws IOException {
         List<Path> all;
-        try (Stream<Path> walk = Files.walk(folder)) {
+        try (Stream<Path> walk = Files.walk(directory)) {
             all = walk.toList();
         }
         for (Path path : all) {
@@ -33,21 +33,21 @@ public final class SnapshotFiles {
         }
         return all.stream()
                 .filter(Files::isRegularFile)
-                .map(file -> folder.relativize(file).toString())
+                .map(file -> directory.relativize(file).toString())
                 .toList();
     }
 
-    static Path folder(Path log, long index) {
+    static Path directory(Path log, long index) {
         return log.resolve("snapshots").resolve(SNAPSHOT_PREFIX + index);
     }
 
     /** Returns the index of the log's newest snapshot, or 0 if it has none. */
     public static long newestIndex(Path log) throws IOException {
-        Path folder = log.resolve("snapshots");
-        if (!Files.isDirectory(folder)) {
+        Path directory = log.resolve("snapshots");
+        if (!Files.isDirectory(directory)) {
             return 0;
         }
-        try (Stream<Path> snapshots = Files.list(folder)) {
+        try (Stream<Path> snapshots = Files.list(directory)) {
             return snapshots
                     .map(path -> String.valueOf(path.getFileName()))
                     .filter(name -> name.matches(SNAPSHOT_PREFIX + "\\d{1,18}"))

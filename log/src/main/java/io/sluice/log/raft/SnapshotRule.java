@@ -50,9 +50,9 @@ final class SnapshotRule {
     private long applyNs;
     private long writeNs;
     /** While a snapshot is postponed, the bytes or entries at which the followers are checked again. */
-    private long nextLookBytes;
+    private long nextCheckBytes;
 
-    private long nextLookCount;
+    private long nextCheckCount;
 
     /**
      * @param lowestMissing returns the first entry that a follower may still lack. JRaft also sends the term of the
@@ -82,12 +82,12 @@ final class SnapshotRule {
         entryCount++;
         applyNs += entryNs;
         boolean hasBytes = bytes >= snapshotLogBytes && !waitsForSegment();
-        if (!(hasBytes || replaysLong()) || (bytes < nextLookBytes && entryCount < nextLookCount)) {
+        if (!(hasBytes || replaysLong()) || (bytes < nextCheckBytes && entryCount < nextCheckCount)) {
             return false;
         }
         if (bytes < catchUpLogBytes && cutsOff(lowestMissing.getAsLong(), newestIndex)) {
-            nextLookBytes = Math.min(catchUpLogBytes, bytes + Math.max(1, snapshotLogBytes / PARTS));
-            nextLookCount = entryCount + MAX_REPLAY_ENTRIES / PARTS;
+            nextCheckBytes = Math.min(catchUpLogBytes, bytes + Math.max(1, snapshotLogBytes / PARTS));
+            nextCheckCount = entryCount + MAX_REPLAY_ENTRIES / PARTS;
             return false;
         }
         taken();
@@ -127,7 +127,7 @@ final class SnapshotRule {
         hasCompressedEntries = false;
         entryCount = 0;
         applyNs = 0;
-        nextLookBytes = 0;
-        nextLookCount = 0;
+        nextCheckBytes = 0;
+        nextCheckCount = 0;
     }
 }

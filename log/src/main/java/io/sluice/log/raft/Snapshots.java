@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.sluice.log.api.LogStateMachine;
 import io.sluice.log.api.LogStateMachine.Capture;
 import io.sluice.log.api.LogStateMachine.LivePins;
-import io.sluice.log.api.LogStateMachine.WritePace;
+import io.sluice.log.api.LogStateMachine.WriteThrottle;
 import io.sluice.log.api.LogUnavailableException;
 import io.sluice.log.api.SparseSegment;
 import io.sluice.log.segment.LinkedSegment;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * call the other methods.
  */
 final class Snapshots implements AutoCloseable {
-    static final String STATE_FOLDER = "state";
+    static final String STATE_DIRECTORY = "state";
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
     /** Relocation processes plain bytes, so emptying a segment of very compressible messages is not worth its cost. */
@@ -53,11 +53,11 @@ final class Snapshots implements AutoCloseable {
 
     private final String log;
     private final SegmentStore store;
-    private final Repairs repairs;
+    private final RepairingReader repairs;
     private final SnapshotRule rule;
     private final int relocateBelowPercent;
-    private final WritePace pace;
-    private final HeldSpace held;
+    private final WriteThrottle throttle;
+    private final EmergencySpace emergencySpace;
     private final ExecutorService thread;
     private volatile Consumer<Closure> starter = done -> done.run(new Status(RaftError.EBUSY, "not started"));
     private volatile List<SparseSegment> sparse = List.of();
@@ -70,15 +70,21 @@ final class Snapshots implements AutoCloseable {
     private volatile List<String> deadWhenSaved = List.of();
 
     /** The throttle and the emergency space that all logs of a node share when they write snapshots. */
-    record Disk(WritePace pace, HeldSpace held) {}
+    record Disk(WriteThrottle throttle, EmergencySpace emergencySpace) {}
 
-    Snapshots(String log, SegmentStore store, Repairs repairs, SnapshotRule rule, int relocateBelowPercent, Disk disk) {
+    Snapshots(
+            String log,
+            SegmentStore store,
+            RepairingReader repairs,
+            SnapshotRule rule,
+            int relocateBelowPercent,
+            Disk disk) {
         this.log = log;
         this.store = store;
         this.repairs = repairs;
         this.rule = rule;
-        this.pace = disk.pace();
-        this.held = disk.held();
+        this.throttle = disk.throttle();
+        this.emergencySpace = disk.emergencySpace();
         this.relocateBelowPercent = relocateBelowPercent;
         this.thread = Executors.newSingleThreadExecutor(task -> {
             Thread created = new Thread(task, "log-snapshot-" + log);
@@ -153,7 +159,7 @@ final class Snapshots implements AutoCloseable {
         long before = snapshotIndex;
         thread.execute(() -> {
             // JRaft creates the snapshot's directory and meta file itself, and stops the replica if that fails.
-            held.makeRoom();
+            emergencySpace.freeSpaceIfFull();
             starter.accept(status -> saved(status, before, future));
         });
         return future;
@@ -201,7 +207,7 @@ final class Snapshots implements AutoCloseable {
         Capture capture = machine.capture();
         List<SegmentInfo> below = sealedBelow(index);
         LivePins pins = machine.livePins();
-        List<SparseSegment> live = weigh(pins, below);
+        List<SparseSegment> live = measureLiveBytes(pins, below);
         List<String> dead = dead(below, live);
         PinnedSegments pinned = PinnedSegments.at(index, store, pins);
         rule.taken();
@@ -213,7 +219,7 @@ final class Snapshots implements AutoCloseable {
                 rule.written(System.nanoTime() - beganNs);
                 deadWhenSaved = dead;
                 publish(live, index);
-                held.makeRoom();
+                emergencySpace.freeSpaceIfFull();
             }
             done.run(status);
         });
@@ -221,11 +227,11 @@ final class Snapshots implements AutoCloseable {
 
     private Status write(Capture capture, SnapshotWriter writer, PinnedSegments pinned) {
         try {
-            Path folder = Path.of(writer.getPath()).resolve(STATE_FOLDER);
-            Files.createDirectories(folder);
-            capture.write(folder, this::awaitPace);
+            Path directory = Path.of(writer.getPath()).resolve(STATE_DIRECTORY);
+            Files.createDirectories(directory);
+            capture.write(directory, this::awaitThrottle);
             List<String> names = new ArrayList<>(pinned.write(store, Path.of(writer.getPath())));
-            SnapshotFiles.forceAll(folder).forEach(name -> names.add(STATE_FOLDER + "/" + name));
+            SnapshotFiles.forceAll(directory).forEach(name -> names.add(STATE_DIRECTORY + "/" + name));
             for (String name : names) {
                 if (!writer.addFile(name, PinnedSegments.metaOf(name))) {
                     return new Status(RaftError.EIO, "snapshot file %s not taken", name);
@@ -236,7 +242,7 @@ final class Snapshots implements AutoCloseable {
             if (abandoned) {
                 return new Status(RaftError.EBUSY, "snapshot of %s: the log closes", log);
             }
-            if (held.isDiskFull()) {
+            if (emergencySpace.isDiskFull()) {
                 // EIO would end the node. The log is complete without this snapshot, and consumers can continue.
                 LOG.warn("{}: snapshot not written, because the disk is full", log);
                 return new Status(RaftError.EBUSY, "snapshot of %s: the disk is full", log);
@@ -246,11 +252,11 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    private void awaitPace(long bytes) throws IOException {
+    private void awaitThrottle(long bytes) throws IOException {
         if (abandoned) {
             throw new IOException("the log closes");
         }
-        pace.await(bytes);
+        throttle.await(bytes);
     }
 
     /**
@@ -265,20 +271,20 @@ final class Snapshots implements AutoCloseable {
         List<LinkedSegment> linked = PinnedSegments.read(snapshot);
         if (linked != null) {
             repairs.reading(store, () -> {
-                store.adopt(linked, snapshot.resolve(PinnedSegments.FOLDER));
+                store.adopt(linked, snapshot.resolve(PinnedSegments.DIRECTORY));
                 return true;
             });
         }
         // The log below the snapshot is discarded next. So a copied snapshot must be durable first, with its file
         // names.
         SnapshotFiles.forceAll(snapshot);
-        machine.restore(snapshot.resolve(STATE_FOLDER));
+        machine.restore(snapshot.resolve(STATE_DIRECTORY));
         if (linked != null) {
             covered = new Covered(linked, index);
             store.keepOnly(linked, index);
         }
         List<SegmentInfo> below = sealedBelow(index);
-        List<SparseSegment> live = weigh(machine.livePins(), below);
+        List<SparseSegment> live = measureLiveBytes(machine.livePins(), below);
         publish(live, index);
         store.markDead(dead(below, live));
     }
@@ -289,13 +295,13 @@ final class Snapshots implements AutoCloseable {
                 .toList();
     }
 
-    private static List<SparseSegment> weigh(LivePins pins, List<SegmentInfo> segments) {
-        List<SparseSegment> weighed = new ArrayList<>(segments.size());
+    private static List<SparseSegment> measureLiveBytes(LivePins pins, List<SegmentInfo> segments) {
+        List<SparseSegment> measured = new ArrayList<>(segments.size());
         for (SegmentInfo segment : segments) {
             long bytes = segment.lastIndex() < segment.firstIndex() ? 0 : liveBytes(pins, segment);
-            weighed.add(new SparseSegment(segment.firstIndex(), segment.lastIndex(), bytes, segment.sizeBytes()));
+            measured.add(new SparseSegment(segment.firstIndex(), segment.lastIndex(), bytes, segment.sizeBytes()));
         }
-        return weighed;
+        return measured;
     }
 
     /**

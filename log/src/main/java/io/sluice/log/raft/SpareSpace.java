@@ -46,7 +46,7 @@ final class SpareSpace {
      * Ages the spare files, and deletes some if the disk is short of space. Call it once a second. Returns whether less
      * than the reserve is free even without spare files.
      */
-    boolean look() {
+    boolean checkSpace() {
         logs.removeIf(SpareFiles::isClosed);
         logs.forEach(log -> attempt(log, files -> {
             files.secondPassed();

@@ -16,21 +16,21 @@ public final class StartupSpace {
     private StartupSpace() {}
 
     /** Deletes spare files or shrinks the emergency space if the disk is full. The data directory must be locked. */
-    public static void make(Path folder) {
-        File file = folder.toFile();
+    public static void free(Path directory) {
+        File file = directory.toFile();
         // A file system that does not report its space has a total size of 0.
-        make(folder, () -> file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace());
+        free(directory, () -> file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace());
     }
 
-    static void make(Path folder, LongSupplier freeBytes) {
-        HeldSpace held = new HeldSpace(folder, 0, freeBytes, () -> deleteSpare(folder));
+    static void free(Path directory, LongSupplier freeBytes) {
+        EmergencySpace emergency = new EmergencySpace(directory, 0, freeBytes, () -> deleteSpare(directory));
         for (int step = 0; step < MAX_STEPS; step++) {
-            held.makeRoom();
+            emergency.freeSpaceIfFull();
         }
     }
 
-    private static boolean deleteSpare(Path folder) {
-        for (File log : list(folder.toFile())) {
+    private static boolean deleteSpare(Path directory) {
+        for (File log : list(directory.toFile())) {
             for (File file : list(new File(log, "segments"))) {
                 if (file.getName().endsWith(SpareFiles.SUFFIX) && file.delete()) {
                     return true;
@@ -40,8 +40,8 @@ public final class StartupSpace {
         return false;
     }
 
-    private static File[] list(File folder) {
-        File[] files = folder.listFiles();
+    private static File[] list(File directory) {
+        File[] files = directory.listFiles();
         return files == null ? new File[0] : files;
     }
 }

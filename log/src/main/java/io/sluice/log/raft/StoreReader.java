@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link LogReader} on a segment store, and repairs the damaged entries that it reads. */
-record StoreReader(SegmentStore store, Repairs repairs) implements LogReader {
+record StoreReader(SegmentStore store, RepairingReader repairs) implements LogReader {
     @Override
     public @Nullable ByteBuffer cached(long index) {
         LogRecord record = store.cached(index);

@@ -39,7 +39,7 @@ final class TrimmingClient extends DefaultRaftClientService {
     @Override
     public Future<Message> getFile(
             Endpoint leader, GetFileRequest request, int timeoutMs, RpcResponseClosure<GetFileResponse> done) {
-        if (!request.getFilename().startsWith(PinnedSegments.FOLDER + "/")) {
+        if (!request.getFilename().startsWith(PinnedSegments.DIRECTORY + "/")) {
             return leaders.getFile(leader, request, timeoutMs, done);
         }
         ArrivingSegment segment = arriving.computeIfAbsent(request.getFilename(), name -> new ArrivingSegment());
@@ -57,10 +57,10 @@ final class TrimmingClient extends DefaultRaftClientService {
     }
 
     /** Restores the size and the trailer of a fetched segment. Call it before the snapshot lists the file. */
-    void complete(Path folder, String name) throws IOException {
+    void complete(Path directory, String name) throws IOException {
         ArrivingSegment segment = arriving.remove(name);
         if (segment != null) {
-            segment.complete(folder.resolve(name));
+            segment.complete(directory.resolve(name));
         }
     }
 }

@@ -47,32 +47,32 @@ public final class WorkingLog implements OfflineLog {
 
     private WorkingLog(SegmentStore store, Path snapshot, long snapshotIndex, long lastIndex, long lastTerm) {
         this.store = store;
-        this.state = snapshot.resolve(Snapshots.STATE_FOLDER);
+        this.state = snapshot.resolve(Snapshots.STATE_DIRECTORY);
         this.snapshotIndex = snapshotIndex;
         this.lastIndex = lastIndex;
         this.lastTerm = lastTerm;
     }
 
     /** See {@code LogNodes.openImage}. */
-    public static OfflineLog ofImage(Path folder, long snapshotIndex, long lastIndex, long term) throws IOException {
-        Path segments = folder.resolve(PinnedSegments.FOLDER);
+    public static OfflineLog ofImage(Path directory, long snapshotIndex, long lastIndex, long term) throws IOException {
+        Path segments = directory.resolve(PinnedSegments.DIRECTORY);
         for (String name : FileLayer.disk().list(segments)) {
             TrimmedSegments.expand(segments.resolve(name));
         }
-        return new WorkingLog(openStore(folder), folder, snapshotIndex, lastIndex, term);
+        return new WorkingLog(openStore(directory), directory, snapshotIndex, lastIndex, term);
     }
 
     /** See {@code LogNodes.copyReplica}. */
     public static OfflineLog ofReplica(Path replica, Path scratch) throws IOException {
-        Path segments = replica.resolve(PinnedSegments.FOLDER);
+        Path segments = replica.resolve(PinnedSegments.DIRECTORY);
         FileUtils.copyDirectory(
                 segments.toFile(),
-                scratch.resolve(PinnedSegments.FOLDER).toFile(),
-                file -> !SpareFiles.holdsNoEntries(file.getName()));
+                scratch.resolve(PinnedSegments.DIRECTORY).toFile(),
+                file -> !SpareFiles.isSpareOrReleased(file.getName()));
         SegmentStore store = openStore(scratch);
         try {
             long index = SnapshotFiles.newestIndex(replica);
-            Path snapshot = SnapshotFiles.folder(replica, index);
+            Path snapshot = SnapshotFiles.directory(replica, index);
             long term = index == 0 ? 0 : termOf(snapshot);
             LogRecord joint = index < store.firstIndex() ? null : store.read(index);
             LogRecord last = store.read(store.lastIndex());
@@ -101,13 +101,13 @@ public final class WorkingLog implements OfflineLog {
         if (linked == null) {
             return;
         }
-        List<SegmentInfo> held = store.upTo(index);
+        List<SegmentInfo> stored = store.upTo(index);
         for (LinkedSegment segment : linked) {
-            if (held.stream()
+            if (stored.stream()
                     .noneMatch(own ->
                             own.generation() == segment.generation() && own.lastIndex() >= segment.lastIndex())) {
                 String name = segment.fileName();
-                Files.copy(snapshot.resolve(PinnedSegments.FOLDER).resolve(name), scratch.resolve(name));
+                Files.copy(snapshot.resolve(PinnedSegments.DIRECTORY).resolve(name), scratch.resolve(name));
             }
         }
         store.adopt(linked, scratch);
@@ -120,7 +120,7 @@ public final class WorkingLog implements OfflineLog {
 
     private static SegmentStore openStore(Path log) throws IOException {
         // Background failures are ignored, because that work only prepares and deletes spare files.
-        return SegmentStore.open(FileLayer.disk(), log.resolve(PinnedSegments.FOLDER), NO_APPENDS, failure -> {});
+        return SegmentStore.open(FileLayer.disk(), log.resolve(PinnedSegments.DIRECTORY), NO_APPENDS, failure -> {});
     }
 
     @Override
@@ -168,7 +168,7 @@ public final class WorkingLog implements OfflineLog {
     }
 
     @Override
-    public void writeReplicas(LogStateMachine machine, long index, LogMembers members, List<Path> folders)
+    public void writeReplicas(LogStateMachine machine, long index, LogMembers members, List<Path> directories)
             throws IOException {
         long term = lastTerm + TERM_GAP;
         Configuration peers = Peers.configuration(members);
@@ -179,16 +179,16 @@ public final class WorkingLog implements OfflineLog {
                 .addAllLearners(
                         peers.listLearners().stream().map(PeerId::toString).toList())
                 .build();
-        for (Path folder : folders) {
-            writeSnapshot(machine, meta, SnapshotFiles.folder(folder, index));
-            SegmentStore.createEmpty(FileLayer.disk(), folder.resolve(PinnedSegments.FOLDER), index + 1);
-            SeededLog.makeMember(FileLayer.disk(), folder, term);
-            SnapshotFiles.forceAll(folder);
+        for (Path directory : directories) {
+            writeSnapshot(machine, meta, SnapshotFiles.directory(directory, index));
+            SegmentStore.createEmpty(FileLayer.disk(), directory.resolve(PinnedSegments.DIRECTORY), index + 1);
+            SeededLog.makeMember(FileLayer.disk(), directory, term);
+            SnapshotFiles.forceAll(directory);
         }
     }
 
     private void writeSnapshot(LogStateMachine machine, SnapshotMeta meta, Path snapshot) throws IOException {
-        machine.capture().write(Files.createDirectories(snapshot.resolve(Snapshots.STATE_FOLDER)), bytes -> {});
+        machine.capture().write(Files.createDirectories(snapshot.resolve(Snapshots.STATE_DIRECTORY)), bytes -> {});
         PinnedSegments.at(lastIndex, store, machine.livePins()).write(store, snapshot);
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
         table.setMeta(meta);

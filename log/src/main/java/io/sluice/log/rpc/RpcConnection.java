@@ -39,7 +39,7 @@ final class RpcConnection {
     private final AtomicBoolean flushDue = new AtomicBoolean();
     private volatile long storedIndex;
     private volatile boolean closed;
-    private volatile long heardNs = System.nanoTime();
+    private volatile long lastResponseNs = System.nanoTime();
 
     /** @param onClose may be run more than once */
     RpcConnection(NetSocket socket, RpcTransport transport, SpareFollower spare, Runnable onClose) {
@@ -64,7 +64,8 @@ final class RpcConnection {
                 .vertx()
                 .setTimer(
                         Math.max(1, timeoutMs),
-                        none -> finish(id, null, new InvokeTimeoutException("no response within " + timeoutMs + " ms")));
+                        none -> finish(
+                                id, null, new InvokeTimeoutException("no response within " + timeoutMs + " ms")));
         waiting.put(id, new Waiting(callback, timer, lastIndex(request)));
         if (closed) {
             finish(id, null, new RemotingException("connection closed"));
@@ -113,15 +114,15 @@ final class RpcConnection {
     private void closeIfSilent() {
         long nowNs = System.nanoTime();
         if (waiting.isEmpty()) {
-            heardNs = nowNs;
-        } else if (nowNs - heardNs > SILENCE_NS && !closed) {
+            lastResponseNs = nowNs;
+        } else if (nowNs - lastResponseNs > SILENCE_NS && !closed) {
             LOG.warn("{} has not responded for {} s: reconnecting", socket.remoteAddress(), SILENCE_S);
             close();
         }
     }
 
     private void answered(RpcFrame frame) {
-        heardNs = System.nanoTime();
+        lastResponseNs = System.nanoTime();
         if (frame.isResponse()) {
             finish(frame.requestId(), frame.message(), null);
         }

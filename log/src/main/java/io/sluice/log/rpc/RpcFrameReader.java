@@ -15,7 +15,7 @@ final class RpcFrameReader {
     private final long clusterId;
     private final int maxFrameBytes;
     private final Consumer<RpcFrame> frames;
-    private final ByteBuf header = room(RpcFrame.HEADER_BYTES);
+    private final ByteBuf header = allocate(RpcFrame.HEADER_BYTES);
     private @Nullable ByteBuf rest;
 
     RpcFrameReader(long clusterId, int maxFrameBytes, Consumer<RpcFrame> frames) {
@@ -32,7 +32,7 @@ final class RpcFrameReader {
             if (part.isWritable()) {
                 return;
             } else if (rest == null) {
-                rest = room(checkedRestBytes());
+                rest = allocate(checkedRestBytes());
             } else {
                 rest = null;
                 header.clear();
@@ -59,7 +59,7 @@ final class RpcFrameReader {
         return length - Long.BYTES;
     }
 
-    private static ByteBuf room(int bytes) {
+    private static ByteBuf allocate(int bytes) {
         return Unpooled.wrappedBuffer(new byte[bytes]).clear();
     }
 }

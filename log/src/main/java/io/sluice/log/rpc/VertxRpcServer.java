@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements JRaft's RPC server on a Vert.x listener. The event loop only splits and parses frames. Requests run on
- * their processor's executor, and append requests run in the order of their peer ({@link PeerOrder}). A response
+ * their processor's executor, and append requests run in the order of their peer ({@link AppendSequencer}). A response
  * carries the id of its request, so responses may be sent in any order. A request that cannot be served gets an error,
  * because a leader would otherwise wait an hour for a snapshot to be installed.
  *
@@ -55,10 +55,10 @@ public final class VertxRpcServer implements RpcServer {
     private final String address;
     private final RpcTransport transport;
     private final Executor fallback;
-    private final Newcomers newcomers;
+    private final UnverifiedConnections unverified;
     private final Executor installs;
     private final Map<String, RpcProcessor<Message>> processors = new HashMap<>();
-    private final PeerOrder order = new PeerOrder();
+    private final AppendSequencer order = new AppendSequencer();
     private volatile boolean started;
     private long entriesReader;
     private Function<GetFileRequest, Message> entries = request -> {
@@ -76,7 +76,7 @@ public final class VertxRpcServer implements RpcServer {
         this.transport = transport;
         this.fallback = fallback;
         this.installs = installs;
-        this.newcomers = new Newcomers(transport.vertx(), transport.refusals());
+        this.unverified = new UnverifiedConnections(transport.vertx(), transport.refusals());
     }
 
     /** Routes the file requests with this reader id to a function instead of JRaft. Call it before {@link #init}. */
@@ -167,7 +167,7 @@ public final class VertxRpcServer implements RpcServer {
         CallerCheck caller = new CallerCheck(socket, transport);
         SocketConnection connection = new SocketConnection(socket, caller, new ConcurrentHashMap<>());
         Map<String, AppendEntriesRequest> heartbeats = new HashMap<>();
-        newcomers.add(socket);
+        unverified.add(socket);
         RpcFrame.read(socket, transport, frame -> {
             peer.mustHaveSent(frame.message());
             if (caller.admits(frame)) {
@@ -177,11 +177,11 @@ public final class VertxRpcServer implements RpcServer {
                 }
             }
             if (!caller.isRefused()) {
-                newcomers.remove(socket);
+                unverified.remove(socket);
             }
         });
         socket.closeHandler(none -> {
-            newcomers.remove(socket);
+            unverified.remove(socket);
             leaderLeft(heartbeats.values());
             if (connection.getAttribute(ON_CLOSE) instanceof Runnable task) {
                 task.run();
@@ -221,7 +221,7 @@ public final class VertxRpcServer implements RpcServer {
         Context context = new Context(connection, frame.requestId(), transport.clusterId());
         try {
             if (frame.message() instanceof GetFileRequest file && file.getReaderId() == entriesReader) {
-                fallback.execute(context.answeringFailure(() -> context.sendResponse(entries.apply(file))));
+                fallback.execute(context.respondingToFailure(() -> context.sendResponse(entries.apply(file))));
                 return;
             }
             run(processor, frame.message(), context);
@@ -232,7 +232,7 @@ public final class VertxRpcServer implements RpcServer {
     }
 
     private void run(RpcProcessor<Message> processor, Message message, Context context) {
-        Runnable serve = context.answeringFailure(() -> processor.handleRequest(context, message));
+        Runnable serve = context.respondingToFailure(() -> processor.handleRequest(context, message));
         Executor own = processor.executor() == null ? fallback : processor.executor();
         if (message instanceof AppendEntriesRequest append) {
             order.run(append, own, serve, () -> context.refuse(RaftError.EBUSY, "the machine is behind"));
@@ -258,7 +258,7 @@ public final class VertxRpcServer implements RpcServer {
                     .build());
         }
 
-        Runnable answeringFailure(Runnable serve) {
+        Runnable respondingToFailure(Runnable serve) {
             return () -> {
                 try {
                     serve.run();

@@ -16,7 +16,7 @@ final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
     private static final int CLOSE_TIMEOUT_S = 30;
     private static final int PAUSE_PER_WORK = 2;
-    private static final long LONGEST_PAUSE_NS = 20_000_000;
+    private static final long MAX_PAUSE_NS = 20_000_000;
     /**
      * Only steps of at least this duration are followed by a pause. Shorter steps hardly delay an append, and with
      * pauses, small segments could be written faster than they are released.
@@ -74,7 +74,7 @@ final class Maintenance implements AutoCloseable {
 
     private static void pauseAfter(long stepNs) {
         if (stepNs >= LONG_STEP_NS) {
-            LockSupport.parkNanos(Math.min(LONGEST_PAUSE_NS, PAUSE_PER_WORK * stepNs));
+            LockSupport.parkNanos(Math.min(MAX_PAUSE_NS, PAUSE_PER_WORK * stepNs));
         }
     }
 

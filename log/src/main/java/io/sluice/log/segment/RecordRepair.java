@@ -77,7 +77,7 @@ public final class RecordRepair {
         if (isValid.test(bytes)) {
             return true;
         }
-        if (!OneBit.restore(bytes, isValid)) {
+        if (!BitFlipRepair.restore(bytes, isValid)) {
             return false;
         }
         file.write(bytes, offset);

@@ -52,7 +52,7 @@ final class SegmentList {
         return fileBytes;
     }
 
-    synchronized boolean holds(long generation) {
+    synchronized boolean containsGeneration(long generation) {
         return countByGeneration.containsKey(generation);
     }
 

@@ -90,7 +90,7 @@ final class SegmentPool {
     Path take() throws IOException {
         for (Spare spare = pollNewest(); spare != null; spare = pollNewest()) {
             bytes.addAndGet(-spare.sizeBytes());
-            if (isOnlyOurs(spare)) {
+            if (existsWithoutOtherLinks(spare)) {
                 return spare.path();
             }
             delete(spare.path());
@@ -102,7 +102,7 @@ final class SegmentPool {
      * Returns whether the spare still exists and has no other link. An operator may have deleted it, or hard-linked the
      * data directory. Deleting the pool's link does not change such a copy.
      */
-    private boolean isOnlyOurs(Spare spare) throws IOException {
+    private boolean existsWithoutOtherLinks(Spare spare) throws IOException {
         return files.exists(spare.path()) && files.linkCount(spare.path()) <= 1;
     }
 
@@ -182,7 +182,7 @@ final class SegmentPool {
             return false;
         }
         try {
-            if (spare.sizeBytes() <= maxBytes || !isOnlyOurs(spare)) {
+            if (spare.sizeBytes() <= maxBytes || !existsWithoutOtherLinks(spare)) {
                 delete(spare.path());
             } else {
                 files.truncate(spare.path(), spare.sizeBytes() - maxBytes);

@@ -95,9 +95,7 @@ final class SegmentRecovery {
         SegmentScanner.Result found = new SegmentScanner(file, header).scan();
         if (found.damagedAt() >= 0) {
             throw new DamagedLogException(
-                    path.toString(),
-                    found.damagedAt(),
-                    "a record that had been fsynced is missing or corrupt");
+                    path.toString(), found.damagedAt(), "a record that had been fsynced is missing or corrupt");
         }
         if (!found.sealed() && !isLast) {
             throw new DamagedLogException(

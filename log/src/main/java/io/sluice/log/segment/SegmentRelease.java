@@ -56,8 +56,8 @@ final class SegmentRelease {
     }
 
     /** Adopts a snapshot's segments. The lock prevents any release meanwhile. */
-    synchronized void adopt(List<LinkedSegment> linked, Path folder) throws IOException {
-        shared.adopt(linked, folder);
+    synchronized void adopt(List<LinkedSegment> linked, Path directory) throws IOException {
+        shared.adopt(linked, directory);
     }
 
     void markDead(Set<String> names) {

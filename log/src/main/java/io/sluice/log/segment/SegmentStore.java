@@ -337,9 +337,9 @@ public final class SegmentStore implements AutoCloseable {
         segment.linkTo(link);
     }
 
-    /** Adds a snapshot's segments from a folder. When it returns, their entries are readable and durable. */
-    public void adopt(List<LinkedSegment> linked, Path folder) throws IOException {
-        release.adopt(linked, folder);
+    /** Adds a snapshot's segments from a directory. When it returns, their entries are readable and durable. */
+    public void adopt(List<LinkedSegment> linked, Path snapshotDirectory) throws IOException {
+        release.adopt(linked, snapshotDirectory);
     }
 
     /**

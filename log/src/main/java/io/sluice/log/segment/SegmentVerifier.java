@@ -82,9 +82,7 @@ public final class SegmentVerifier {
         entries += found.entries();
         if (damaged) {
             throw new DamagedLogException(
-                    path.toString(),
-                    found.endOffset(),
-                    "a record that had been fsynced is missing or corrupt");
+                    path.toString(), found.endOffset(), "a record that had been fsynced is missing or corrupt");
         }
         tornBytes += found.tornBytes();
     }

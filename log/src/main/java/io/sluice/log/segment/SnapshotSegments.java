@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * store's directory, and are valid within the range in their name.
  */
 final class SnapshotSegments {
-    static final String FOLDER = "segments";
+    static final String DIRECTORY = "segments";
     private final FileLayer files;
     private final Path directory;
     private final Path snapshots;
@@ -48,19 +48,21 @@ final class SnapshotSegments {
         if (generations.isEmpty()) {
             return List.of();
         }
-        List<String> folders = files.list(snapshots);
+        List<String> directories = files.list(snapshots);
         // Check the directories first, because a file that is being installed becomes a segment before it loses its
         // link.
         List<Long> unlinked = generations.stream()
-                .filter(generation -> folders.stream().noneMatch(folder -> links(folder, generation)))
-                .filter(generation -> !segments.holds(generation))
+                .filter(generation ->
+                        directories.stream().noneMatch(snapshotDirectory -> links(snapshotDirectory, generation)))
+                .filter(generation -> !segments.containsGeneration(generation))
                 .toList();
         // A snapshot that was finished meanwhile has its links under another name.
-        return folders.containsAll(files.list(snapshots)) ? unlinked : List.of();
+        return directories.containsAll(files.list(snapshots)) ? unlinked : List.of();
     }
 
-    private boolean links(String folder, long generation) {
-        return files.exists(snapshots.resolve(folder).resolve(FOLDER).resolve(LinkedSegment.fileName(generation)));
+    private boolean links(String snapshotDirectory, long generation) {
+        return files.exists(
+                snapshots.resolve(snapshotDirectory).resolve(DIRECTORY).resolve(LinkedSegment.fileName(generation)));
     }
 
     /** Makes the newest snapshot's name durable, so that a crash can bring back only older snapshots. */
@@ -85,13 +87,13 @@ final class SnapshotSegments {
     }
 
     /** Installs those segments of a snapshot that the store lacks. They are durable when this returns. */
-    void adopt(List<LinkedSegment> linked, Path folder) throws IOException {
+    void adopt(List<LinkedSegment> linked, Path snapshotDirectory) throws IOException {
         Map<Long, List<Segment>> byGeneration =
                 segments.all().stream().collect(Collectors.groupingBy(segment -> segment.header.generation()));
         boolean added = false;
         for (LinkedSegment segment : linked) {
-            if (!isHeld(segment, byGeneration.getOrDefault(segment.generation(), List.of()))) {
-                adopt(segment, folder.resolve(segment.fileName()));
+            if (!isStored(segment, byGeneration.getOrDefault(segment.generation(), List.of()))) {
+                adopt(segment, snapshotDirectory.resolve(segment.fileName()));
                 added = true;
             }
         }
@@ -100,7 +102,7 @@ final class SnapshotSegments {
         }
     }
 
-    private static boolean isHeld(LinkedSegment wanted, List<Segment> ofItsGeneration) {
+    private static boolean isStored(LinkedSegment wanted, List<Segment> ofItsGeneration) {
         for (Segment segment : ofItsGeneration) {
             OffsetIndex offsets = segment.offsets();
             if (offsets.contains(wanted.firstIndex()) && offsets.contains(wanted.lastIndex())) {

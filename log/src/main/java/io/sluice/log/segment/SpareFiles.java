@@ -22,7 +22,7 @@ public final class SpareFiles {
     }
 
     /** Returns whether a file in a store's directory is spare or released. A copy of the store can omit such a file. */
-    public static boolean holdsNoEntries(String name) {
+    public static boolean isSpareOrReleased(String name) {
         return name.endsWith(SegmentPool.SPARE_SUFFIX) || ReleasedFiles.isName(name);
     }
 

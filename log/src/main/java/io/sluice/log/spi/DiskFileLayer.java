@@ -79,8 +79,8 @@ final class DiskFileLayer implements FileLayer {
 
     @Override
     public int linkCount(Path file) throws IOException {
-        boolean tells = file.getFileSystem().supportedFileAttributeViews().contains("unix");
-        return tells ? (Integer) Files.getAttribute(file, "unix:nlink") : 1;
+        boolean countsLinks = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+        return countsLinks ? (Integer) Files.getAttribute(file, "unix:nlink") : 1;
     }
 
     @Override
@@ -98,7 +98,7 @@ final class DiskFileLayer implements FileLayer {
     @Override
     public void forceDirectory(Path directory) throws IOException {
         if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            // Windows cannot open a folder.
+            // Windows cannot open a directory.
             return;
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -121,7 +121,7 @@ final class DiskFileLayer implements FileLayer {
         @Nullable FileLock lock = null;
         try {
             lock = channel.tryLock();
-        } catch (OverlappingFileLockException heldInThisProcess) {
+        } catch (OverlappingFileLockException lockedInThisProcess) {
             // This is reported below, like a lock of another process.
         }
         if (lock == null) {

@@ -152,7 +152,7 @@ final class CatchUpBenchmark {
 
         @Override
         public Capture capture() {
-            return (directory, pace) -> java.nio.file.Files.write(directory.resolve("state"), new byte[10]);
+            return (directory, throttle) -> java.nio.file.Files.write(directory.resolve("state"), new byte[10]);
         }
 
         @Override

@@ -55,13 +55,13 @@ final class FailedCopyTest {
 
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private final TimerManager retries = new TimerManager(1);
-    private PacedSnapshotStorage follower;
+    private ThrottledSnapshotStorage follower;
     private SnapshotReader offered;
 
     @BeforeEach
     void offerSnapshot() throws IOException {
         follower = storage("follower");
-        PacedSnapshotStorage leader = storage("leader");
+        ThrottledSnapshotStorage leader = storage("leader");
         try (SnapshotWriter writer = leader.create(false)) {
             for (String name : SEGMENTS) {
                 Files.writeString(Path.of(writer.getPath(), name), name);
@@ -186,8 +186,8 @@ final class FailedCopyTest {
         }
     }
 
-    private PacedSnapshotStorage storage(String name) {
-        var storage = new PacedSnapshotStorage(folder.resolve(name).toString(), new RaftOptions(), bytes -> bytes);
+    private ThrottledSnapshotStorage storage(String name) {
+        var storage = new ThrottledSnapshotStorage(folder.resolve(name).toString(), new RaftOptions(), bytes -> bytes);
         storage.setServerAddr(new Endpoint(name, 1));
         assertThat(storage.init(null)).isTrue();
         return storage;

@@ -137,7 +137,7 @@ final class InstallTest {
     /** On a busy machine a heartbeat can come later than the election timeout. */
     @Test
     void aCopyGoesOnWhenItsLeaderWasNotHeardForAMoment() throws Exception {
-        Logger logger = Loggers.of(PacedSnapshotStorage.class);
+        Logger logger = Loggers.of(ThrottledSnapshotStorage.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.addAppender(lines);

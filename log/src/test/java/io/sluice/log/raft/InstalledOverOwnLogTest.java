@@ -41,15 +41,15 @@ final class InstalledOverOwnLogTest {
     private Path snapshot(SegmentStore store, ListMachine machine, long index) throws IOException {
         Path snapshot = Files.createDirectories(folder.resolve("snapshot_" + index));
         PinnedSegments.at(index, store, machine.livePins()).write(store, snapshot);
-        machine.capture().write(Files.createDirectories(snapshot.resolve(Snapshots.STATE_FOLDER)), bytes -> {});
+        machine.capture().write(Files.createDirectories(snapshot.resolve(Snapshots.STATE_DIRECTORY)), bytes -> {});
         return snapshot;
     }
 
     private static void restore(SegmentStore store, ListMachine machine, Path snapshot, long index, boolean resets)
             throws IOException {
-        Repairs repairs = new Repairs("shard-0", FileLayer.disk(), null);
+        RepairingReader repairs = new RepairingReader("shard-0", FileLayer.disk(), null);
         SnapshotRule rule = new SnapshotRule(ReplicaGroup.settings(1 << 20, 1 << 20, 1 << 20), () -> 0, () -> true);
-        HeldSpace held = new HeldSpace(Path.of("unused"), 0, () -> Long.MAX_VALUE, () -> false);
+        EmergencySpace held = new EmergencySpace(Path.of("unused"), 0, () -> Long.MAX_VALUE, () -> false);
         try (Snapshots snapshots =
                 new Snapshots("shard-0", store, repairs, rule, 50, new Snapshots.Disk(bytes -> {}, held))) {
             snapshots.restore(machine, snapshot, index);

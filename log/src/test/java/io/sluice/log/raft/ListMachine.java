@@ -87,9 +87,9 @@ final class ListMachine implements LogStateMachine {
         captureCount.incrementAndGet();
         List<String> lines = List.copyOf(applied);
         String pins = pinned.toString();
-        return (directory, pace) -> {
+        return (directory, throttle) -> {
             while (writesForEver) {
-                pace.await(64 << 10);
+                throttle.await(64 << 10);
             }
             Files.write(directory.resolve("applied"), lines);
             Files.writeString(directory.resolve("pins"), pins);

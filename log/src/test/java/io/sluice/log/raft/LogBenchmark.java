@@ -135,7 +135,7 @@ final class LogBenchmark {
 
         @Override
         public Capture capture() {
-            return (directory, pace) -> {};
+            return (directory, throttle) -> {};
         }
 
         @Override

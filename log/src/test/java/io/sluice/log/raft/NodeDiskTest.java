@@ -19,8 +19,8 @@ final class NodeDiskTest {
     @TempDir
     Path dir;
 
-    private long heldBytes() {
-        return dir.resolve(HeldSpace.FILE).toFile().length();
+    private long fileBytes() {
+        return dir.resolve(EmergencySpace.FILE).toFile().length();
     }
 
     @Test
@@ -43,33 +43,33 @@ final class NodeDiskTest {
         Path segments = Files.createDirectories(dir.resolve("shard-0/segments"));
         Path segment = Files.createFile(segments.resolve("1.seg"));
         Path spare = Files.createFile(segments.resolve("7.spare"));
-        Files.write(dir.resolve(HeldSpace.FILE), new byte[(int) RESERVE_BYTES]);
+        Files.write(dir.resolve(EmergencySpace.FILE), new byte[(int) RESERVE_BYTES]);
 
-        StartupSpace.make(dir);
+        StartupSpace.free(dir);
         assertThat(spare).exists();
-        StartupSpace.make(dir, () -> Files.exists(spare) ? 0 : RESERVE_BYTES);
+        StartupSpace.free(dir, () -> Files.exists(spare) ? 0 : RESERVE_BYTES);
         assertThat(spare).doesNotExist();
-        assertThat(heldBytes()).isEqualTo(RESERVE_BYTES);
-        StartupSpace.make(dir, () -> RESERVE_BYTES - heldBytes());
-        assertThat(heldBytes()).isEqualTo(RESERVE_BYTES - HeldSpace.PIECE_BYTES);
+        assertThat(fileBytes()).isEqualTo(RESERVE_BYTES);
+        StartupSpace.free(dir, () -> RESERVE_BYTES - fileBytes());
+        assertThat(fileBytes()).isEqualTo(RESERVE_BYTES - EmergencySpace.PIECE_BYTES);
         assertThat(segment).exists();
     }
 
     @Test
     void givesUpHeldSpaceOnlyOnAFullDiskAndTakesItBackOnlyAboveTheReserve() {
         AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
-        HeldSpace held = new HeldSpace(dir, RESERVE_BYTES, freeBytes::get, () -> false);
-        HeldSpace.Work<Void> failing = () -> {
+        EmergencySpace emergencySpace = new EmergencySpace(dir, RESERVE_BYTES, freeBytes::get, () -> false);
+        EmergencySpace.Work<Void> failing = () -> {
             throw new IOException("no space");
         };
-        held.refill();
-        assertThatThrownBy(() -> held.withRoom(failing)).hasMessage("no space");
-        assertThat(heldBytes()).isEqualTo(RESERVE_BYTES);
+        emergencySpace.refill();
+        assertThatThrownBy(() -> emergencySpace.retryIfFull(failing)).hasMessage("no space");
+        assertThat(fileBytes()).isEqualTo(RESERVE_BYTES);
 
         freeBytes.set(0);
-        assertThatThrownBy(() -> held.withRoom(failing)).hasMessage("no space");
+        assertThatThrownBy(() -> emergencySpace.retryIfFull(failing)).hasMessage("no space");
         freeBytes.set(RESERVE_BYTES);
-        held.refill();
-        assertThat(heldBytes()).isZero();
+        emergencySpace.refill();
+        assertThat(fileBytes()).isZero();
     }
 }

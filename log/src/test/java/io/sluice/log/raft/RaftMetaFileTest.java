@@ -13,8 +13,8 @@ final class RaftMetaFileTest {
     @Test
     void savesNoVoteAfterItsLogHasClosed(@TempDir Path folder) {
         Path file = folder.resolve("vote");
-        RaftMetaFile votes =
-                new RaftMetaFile(new SmallFile(FileLayer.disk(), file), new FatalOnce("shard-0", (log, cause) -> {}));
+        RaftMetaFile votes = new RaftMetaFile(
+                new SmallFile(FileLayer.disk(), file), new FatalErrorReporter("shard-0", (log, cause) -> {}));
         votes.shutdown();
 
         assertThat(votes.setVotedFor(new PeerId("n2", 1))).isFalse();

@@ -103,12 +103,12 @@ final class SnapshotRuleTest {
     @Test
     void writersAndReceiversAreHeldToTheRate() {
         AtomicLong clockNs = new AtomicLong();
-        SnapshotPace pace = new SnapshotPace(1000, clockNs::get);
-        assertThat(pace.takeNs(100)).isZero();
-        assertThat(pace.takeNs(500)).isEqualTo(500_000_000);
+        SnapshotRateLimiter throttle = new SnapshotRateLimiter(1000, clockNs::get);
+        assertThat(throttle.takeNs(100)).isZero();
+        assertThat(throttle.takeNs(500)).isEqualTo(500_000_000);
         clockNs.addAndGet(500_000_000);
-        assertThat(pace.takeNs(100)).isEqualTo(100_000_000);
+        assertThat(throttle.takeNs(100)).isEqualTo(100_000_000);
         clockNs.addAndGet(10_000_000_000L);
-        assertThat(pace.takeNs(100)).isZero();
+        assertThat(throttle.takeNs(100)).isZero();
     }
 }

@@ -71,28 +71,29 @@ final class SpareSpaceTest {
     @Test
     void deletesAtOnceAsManyAsTheDiskNeedsAndIsShortOnlyWithoutAny() {
         leaveFree(2 * RESERVE_BYTES);
-        assertThat(space.look()).isFalse();
+        assertThat(space.checkSpace()).isFalse();
         assertThat(logs).extracting(SegmentStore::spareCount).containsExactly(10, 10);
 
         leaveFree(0);
-        assertThat(space.look()).isFalse();
+        assertThat(space.checkSpace()).isFalse();
         assertThat(logs).extracting(SegmentStore::spareCount).containsExactly(4, 4);
 
         leaveFree(RESERVE_BYTES);
-        assertThat(space.look()).isFalse();
+        assertThat(space.checkSpace()).isFalse();
         assertThat(logs).extracting(SegmentStore::spareCount).containsExactly(2, 2);
 
         leaveFree(0);
-        assertThat(space.look()).isTrue();
+        assertThat(space.checkSpace()).isTrue();
         assertThat(space.bytes()).isZero();
     }
 
     @Test
     void aWriteThatFindsTheDiskFullTakesTheSpaceOfSpares() throws IOException {
-        HeldSpace held = new HeldSpace(Path.of("unused"), RESERVE_BYTES, this::freeBytes, () -> space.deleteOne(true));
+        EmergencySpace held =
+                new EmergencySpace(Path.of("unused"), RESERVE_BYTES, this::freeBytes, () -> space.deleteOne(true));
         leaveFree(0);
         long neededBytes = 3 * SEGMENT_BYTES;
-        long found = held.withRoom(() -> {
+        long found = held.retryIfFull(() -> {
             if (freeBytes() < neededBytes) {
                 throw new IOException("No space left on device");
             }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * came back decides.
  */
 final class CrashRun {
-    private static final Path FOLDER = Path.of("/log/shard-0/segments");
+    private static final Path DIRECTORY = Path.of("/log/shard-0/segments");
     private static final SegmentOptions OPTIONS = new SegmentOptions(16 * 1024, 2, 4096);
 
     private final CrashFiles files;
@@ -43,8 +43,8 @@ final class CrashRun {
     }
 
     private SegmentStore open() throws IOException {
-        Maintenance direct = new Maintenance(FOLDER, failure -> backgroundFailure = failure, new DirectExecutor());
-        return SegmentStore.open(files, FOLDER, OPTIONS, direct);
+        Maintenance direct = new Maintenance(DIRECTORY, failure -> backgroundFailure = failure, new DirectExecutor());
+        return SegmentStore.open(files, DIRECTORY, OPTIONS, direct);
     }
 
     void run(int steps) throws IOException {

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class ReadWindowTest {
-    private static final Path FOLDER = Path.of("/log/shard-0/segments");
+    private static final Path DIRECTORY = Path.of("/log/shard-0/segments");
     private static final int BODY_BYTES = 64;
 
     private final CrashFiles files = new CrashFiles(1);
@@ -29,7 +29,7 @@ final class ReadWindowTest {
         append(open(), 3, 1, BODY_BYTES);
         files.crash();
         int secondBodyAt = SegmentHeader.BYTES + RecordCodec.recordBytes(BODY_BYTES) + RecordCodec.HEADER_BYTES;
-        files.rot(FOLDER.resolve(SegmentRecovery.fileName(1)), secondBodyAt);
+        files.rot(DIRECTORY.resolve(SegmentRecovery.fileName(1)), secondBodyAt);
         try (SegmentStore store = open()) {
             assertThat(store.lastIndex()).isOne();
             assertThat(store.read(1).term()).isOne();
@@ -42,8 +42,8 @@ final class ReadWindowTest {
     }
 
     private SegmentStore open() throws IOException {
-        Maintenance direct = new Maintenance(FOLDER, failure -> {}, new DirectExecutor());
-        return SegmentStore.open(files, FOLDER, new SegmentOptions(16 * 1024, 2, 1), direct);
+        Maintenance direct = new Maintenance(DIRECTORY, failure -> {}, new DirectExecutor());
+        return SegmentStore.open(files, DIRECTORY, new SegmentOptions(16 * 1024, 2, 1), direct);
     }
 
     private static void append(SegmentStore store, long lastIndex, long term, int bodyBytes) throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class SegmentStoreTest {
     private static final Path LOG = Path.of("/log/shard-0");
-    private static final Path FOLDER = LOG.resolve("segments");
+    private static final Path DIRECTORY = LOG.resolve("segments");
     private static final SegmentOptions OPTIONS = new SegmentOptions(16 * 1024, 2, 1);
 
     private final CrashFiles files = new CrashFiles(7);
@@ -28,7 +28,8 @@ final class SegmentStoreTest {
     private SegmentStore store = null;
 
     private void open() throws IOException {
-        store = SegmentStore.open(files, FOLDER, OPTIONS, new Maintenance(FOLDER, failures::add, new DirectExecutor()));
+        store = SegmentStore.open(
+                files, DIRECTORY, OPTIONS, new Maintenance(DIRECTORY, failures::add, new DirectExecutor()));
     }
 
     private void append(int count, int bytes) throws IOException {
@@ -43,7 +44,7 @@ final class SegmentStoreTest {
     }
 
     private Path segment(int sequence) {
-        return FOLDER.resolve(SegmentRecovery.fileName(sequence));
+        return DIRECTORY.resolve(SegmentRecovery.fileName(sequence));
     }
 
     private LogReport verify() throws IOException {

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 final class SnapshotLinksRun {
     private static final Path LOG = Path.of("/log/shard-0");
-    private static final Path FOLDER = LOG.resolve("segments");
+    private static final Path DIRECTORY = LOG.resolve("segments");
     private static final Path SNAPSHOTS = LOG.resolve("snapshots");
     private static final Path COPY = Path.of("/copy/shard-0/segments");
     private static final SegmentOptions OPTIONS = new SegmentOptions(16 * 1024, 2, 1);
@@ -41,7 +41,7 @@ final class SnapshotLinksRun {
     /** What was pinned at an index, and the files that hold it. */
     private record Snapshot(long index, TreeSet<Long> pins, List<LinkedSegment> segments) {
         Path folder() {
-            return SNAPSHOTS.resolve("snapshot_" + index).resolve(SnapshotSegments.FOLDER);
+            return SNAPSHOTS.resolve("snapshot_" + index).resolve(SnapshotSegments.DIRECTORY);
         }
     }
 
@@ -49,7 +49,7 @@ final class SnapshotLinksRun {
         this.files = files;
         this.random = new Random(seed);
         this.current = new SmallFile(files, LOG.resolve("current"));
-        this.store = open(FOLDER);
+        this.store = open(DIRECTORY);
     }
 
     private SegmentStore open(Path folder) throws IOException {
@@ -161,7 +161,7 @@ final class SnapshotLinksRun {
     }
 
     private void delete(long index) throws IOException {
-        Path folder = SNAPSHOTS.resolve("snapshot_" + index).resolve(SnapshotSegments.FOLDER);
+        Path folder = SNAPSHOTS.resolve("snapshot_" + index).resolve(SnapshotSegments.DIRECTORY);
         for (String name : files.list(folder)) {
             files.delete(folder.resolve(name));
         }
@@ -170,7 +170,7 @@ final class SnapshotLinksRun {
     private void recover() throws IOException {
         // A check that the crash broke off left links that no store of this log knows of.
         deleteCopy();
-        store = open(FOLDER);
+        store = open(DIRECTORY);
         ByteBuffer newest = current.read();
         long index = newest == null ? 0 : newest.getLong();
         for (String name : files.list(SNAPSHOTS)) {

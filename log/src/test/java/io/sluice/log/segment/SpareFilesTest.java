@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class SpareFilesTest {
-    private static final Path FOLDER = Path.of("/log/segments");
+    private static final Path DIRECTORY = Path.of("/log/segments");
     private static final int SEGMENT_BYTES = 16 << 10;
     private static final int STEP_BYTES = SEGMENT_BYTES / 4;
     private static final SegmentOptions OPTIONS = new SegmentOptions(SEGMENT_BYTES, 2, 1);
@@ -23,12 +23,12 @@ final class SpareFilesTest {
     private SegmentStore open(SegmentOptions options) {
         try {
             Maintenance direct = new Maintenance(
-                    FOLDER,
+                    DIRECTORY,
                     failure -> {
                         throw new AssertionError(failure);
                     },
                     new DirectExecutor());
-            return SegmentStore.open(files, FOLDER, options, direct);
+            return SegmentStore.open(files, DIRECTORY, options, direct);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -60,9 +60,9 @@ final class SpareFilesTest {
     }
 
     private long bytesInFolder() {
-        return files.list(FOLDER).stream()
+        return files.list(DIRECTORY).stream()
                 .filter(name -> !name.equals("range"))
-                .mapToLong(name -> files.sizeBytes(FOLDER.resolve(name)))
+                .mapToLong(name -> files.sizeBytes(DIRECTORY.resolve(name)))
                 .sum();
     }
 
@@ -75,7 +75,7 @@ final class SpareFilesTest {
         assertThat(pass(6)).isEqualTo(6);
         assertThat(store.diskBytes()).isEqualTo(bytesInFolder());
 
-        files.forceDirectory(FOLDER);
+        files.forceDirectory(DIRECTORY);
         files.crash();
         store = open(OPTIONS);
         assertThat(pass(2 * SegmentPool.UNUSED_S)).isEqualTo(8 * 4 - 6);
@@ -87,10 +87,10 @@ final class SpareFilesTest {
         fill(4);
         releaseAll();
         List<Path> links = new ArrayList<>();
-        for (String name : files.list(FOLDER)) {
+        for (String name : files.list(DIRECTORY)) {
             if (name.endsWith(".spare")) {
-                links.add(FOLDER.resolveSibling(name));
-                files.link(FOLDER.resolve(name), FOLDER.resolveSibling(name));
+                links.add(DIRECTORY.resolveSibling(name));
+                files.link(DIRECTORY.resolve(name), DIRECTORY.resolveSibling(name));
             }
         }
         fill(2);
@@ -104,9 +104,9 @@ final class SpareFilesTest {
     void sparesThatAnOperatorDeletedAreReplaced() throws IOException {
         fill(8);
         releaseAll();
-        for (String name : files.list(FOLDER)) {
+        for (String name : files.list(DIRECTORY)) {
             if (name.endsWith(".spare")) {
-                files.delete(FOLDER.resolve(name));
+                files.delete(DIRECTORY.resolve(name));
             }
         }
         pass(SegmentPool.UNUSED_S - 1);
@@ -138,15 +138,16 @@ final class SpareFilesTest {
     void aFileThatIsLinkedFromElsewhereIsNeitherWrittenNorCut() throws IOException {
         fill(5);
         Path copy = Path.of("/copy/first");
-        files.link(FOLDER.resolve(store.sealed().get(0).name()), copy);
+        files.link(DIRECTORY.resolve(store.sealed().get(0).name()), copy);
         releaseAll();
         assertThat(files.linkCount(copy)).isOne();
         assertThat(store.spareCount()).isEqualTo(4);
 
-        List<String> spares =
-                files.list(FOLDER).stream().filter(SpareFiles::holdsNoEntries).toList();
+        List<String> spares = files.list(DIRECTORY).stream()
+                .filter(SpareFiles::isSpareOrReleased)
+                .toList();
         for (String name : spares) {
-            files.link(FOLDER.resolve(name), copy.resolveSibling(name));
+            files.link(DIRECTORY.resolve(name), copy.resolveSibling(name));
         }
         for (int i = 0; i < 2 * SegmentPool.UNUSED_S; i++) {
             store.spares().secondPassed();
@@ -165,7 +166,7 @@ final class SpareFilesTest {
         releaseAll();
         files.crash();
         List<Integer> sparesDuringReads = new ArrayList<>();
-        store = SegmentStore.open(files, FOLDER, OPTIONS, failure -> {}, new PoolOwner() {
+        store = SegmentStore.open(files, DIRECTORY, OPTIONS, failure -> {}, new PoolOwner() {
             @Override
             public void count(FileEvent event) {}
 

@@ -42,7 +42,10 @@ public enum HealthProblem {
             /* healMs= */ 5_000,
             "reads or writes of the disk keep taking more than 1 s"),
     DISK_SHORT(
-            /* grave= */ false, /* confirmMs= */ 2_000, /* healMs= */ 5_000, "the disk has less free space than its reserve"),
+            /* grave= */ false,
+            /* confirmMs= */ 2_000,
+            /* healMs= */ 5_000,
+            "the disk has less free space than its reserve"),
     LINK_CUT(
             /* grave= */ false,
             /* confirmMs= */ 3_000,

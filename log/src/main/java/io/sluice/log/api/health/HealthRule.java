@@ -25,7 +25,7 @@ public final class HealthRule {
     /** How often {@link #judge} should be called. Vitals should be sent over each port at least once a second. */
     public static final long EVERY_MS = 250;
 
-    private static final long LONGEST_STEP_MS = 2 * EVERY_MS;
+    private static final long MAX_STEP_MS = 2 * EVERY_MS;
     private static final long HAND_OVER_PAUSE_MS = 3_000;
     /** Nodes detect a shared fault within this time of each other. */
     private static final long SKEW_MS = 2_000;
@@ -34,7 +34,7 @@ public final class HealthRule {
     private final long maxStallMs;
     private final PeerLinks links;
     private final OwnHealthProblems own;
-    private final Symptom worseThanOthers = new Symptom(SKEW_MS, 0);
+    private final DebouncedCondition worseThanOthers = new DebouncedCondition(SKEW_MS, 0);
     private final Map<String, Attempt> attempts = new HashMap<>();
     private Set<String> muted = Set.of();
     private long lastMs;
@@ -42,10 +42,10 @@ public final class HealthRule {
     private record Attempt(int count, long atMs) {}
 
     /** Ranks how unfit a node is to lead: by its slowness, then by a full disk, then by its number of cut links. */
-    private record Handicap(int slowness, boolean full, int cutCount) {
-        static final Comparator<Handicap> ORDER = Comparator.comparingInt(Handicap::slowness)
-                .thenComparing(Handicap::full)
-                .thenComparingInt(Handicap::cutCount);
+    private record Unfitness(int slowness, boolean full, int cutCount) {
+        static final Comparator<Unfitness> ORDER = Comparator.comparingInt(Unfitness::slowness)
+                .thenComparing(Unfitness::full)
+                .thenComparingInt(Unfitness::cutCount);
     }
 
     /**
@@ -65,13 +65,13 @@ public final class HealthRule {
     }
 
     public HealthVerdict judge(Observation seen, long nowMs) {
-        long stepMs = Math.min(nowMs - lastMs, LONGEST_STEP_MS);
+        long stepMs = Math.min(nowMs - lastMs, MAX_STEP_MS);
         lastMs = nowMs;
         links.update(stepMs);
         own.update(self, seen, stepMs);
-        List<Observation.Log> held =
+        List<Observation.Log> voting =
                 seen.logs().stream().filter(log -> log.voters().contains(self)).toList();
-        muted = held.stream()
+        muted = voting.stream()
                 .filter(this::mustBeMuted)
                 .map(Observation.Log::name)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -82,8 +82,8 @@ public final class HealthRule {
                 .toList();
         boolean probeDisk = own.signs().contains(HealthProblem.DISK_SLOW)
                 || links.peers().anyMatch(peer -> peer.signs().contains(HealthProblem.DISK_SLOW));
-        boolean ends = overdue != null && sendAway != null && muted.size() == held.size();
-        return new HealthVerdict(vitals(seen), unready, sendAway, handOver(held), muted, probeDisk, overdue, ends);
+        boolean ends = overdue != null && sendAway != null && muted.size() == voting.size();
+        return new HealthVerdict(vitals(seen), unready, sendAway, handOver(voting), muted, probeDisk, overdue, ends);
     }
 
     private Vitals vitals(Observation seen) {
@@ -99,12 +99,12 @@ public final class HealthRule {
      * Returns the problems that justify an action. An action starts only for a problem that is confirmed and present,
      * and continues as long as the problem is confirmed.
      */
-    private Stream<HealthProblem> grounds(boolean hasBegun) {
+    private Stream<HealthProblem> justifyingProblems(boolean hasBegun) {
         return (hasBegun ? own.confirmed() : own.acute()).stream();
     }
 
     private boolean mustBeMuted(Observation.Log log) {
-        return grounds(muted.contains(log.name()))
+        return justifyingProblems(muted.contains(log.name()))
                 .anyMatch(problem -> problem.isStall() && othersCanElect(log, problem));
     }
 
@@ -132,7 +132,7 @@ public final class HealthRule {
     }
 
     private @Nullable HealthProblem sendAway(long stepMs) {
-        Optional<HealthProblem> worst = grounds(worseThanOthers.isConfirmed() || !muted.isEmpty())
+        Optional<HealthProblem> worst = justifyingProblems(worseThanOthers.isConfirmed() || !muted.isEmpty())
                 .filter(HealthProblem::isGrave)
                 .filter(problem -> links.peers()
                         .anyMatch(peer -> isFreeOf(problem, peer) && (problem.isStall() || peer.canServe())))
@@ -144,9 +144,9 @@ public final class HealthRule {
         return own.confirmed().contains(HealthProblem.NO_LEADER) ? HealthProblem.NO_LEADER : null;
     }
 
-    private Map<String, String> handOver(List<Observation.Log> held) {
+    private Map<String, String> handOver(List<Observation.Log> voting) {
         Map<String, String> moves = new TreeMap<>();
-        for (Observation.Log log : held) {
+        for (Observation.Log log : voting) {
             Attempt last = attempts.getOrDefault(log.name(), new Attempt(0, lastMs - HAND_OVER_PAUSE_MS));
             boolean due = log.leader().equals(self) && lastMs - last.atMs() >= HAND_OVER_PAUSE_MS;
             List<String> better = due ? betterLeaders(log) : List.of();
@@ -166,25 +166,25 @@ public final class HealthRule {
     private List<String> betterLeaders(Observation.Log log) {
         List<HealthProblem> acute = own.acute();
         boolean isShort = acute.contains(HealthProblem.DISK_SHORT);
-        long roomCount = links.voters(log)
+        long withSpaceCount = links.voters(log)
                 .filter(peer -> !peer.signs().contains(HealthProblem.DISK_SHORT))
                 .count();
         // Unless a majority has free disk space, every leader refuses publishes.
-        boolean roomHelps = log.isMajority(roomCount + (isShort ? 0 : 1));
+        boolean spaceHelps = log.isMajority(withSpaceCount + (isShort ? 0 : 1));
 
-        Handicap mine = new Handicap(
+        Unfitness mine = new Unfitness(
                 slowness(acute.stream()),
-                roomHelps && isShort,
-                links.cut(Symptom::isAcute).size());
-        Function<Vitals, Handicap> handicap = peer -> new Handicap(
+                spaceHelps && isShort,
+                links.cut(DebouncedCondition::isAcute).size());
+        Function<Vitals, Unfitness> unfitness = peer -> new Unfitness(
                 slowness(Stream.concat(
                         peer.problems().stream(), peer.signs().stream().filter(acute::contains))),
-                roomHelps && peer.signs().contains(HealthProblem.DISK_SHORT),
+                spaceHelps && peer.signs().contains(HealthProblem.DISK_SHORT),
                 peer.cut().size());
         return links.voters(log)
                 .filter(peer -> self.equals(peer.leaders().get(log.name())))
-                .filter(peer -> Handicap.ORDER.compare(handicap.apply(peer), mine) < 0)
-                .sorted(Comparator.comparing(handicap, Handicap.ORDER))
+                .filter(peer -> Unfitness.ORDER.compare(unfitness.apply(peer), mine) < 0)
+                .sorted(Comparator.comparing(unfitness, Unfitness.ORDER))
                 .map(Vitals::node)
                 .toList();
     }

@@ -24,10 +24,10 @@ final class OwnHealthProblems {
     private static final long THRASHING_PERCENT = 40;
 
     private final PeerLinks links;
-    private final Map<HealthProblem, Symptom> symptoms = new EnumMap<>(HealthProblem.class);
-    private final Map<HealthProblem, Symptom> signs = new EnumMap<>(HealthProblem.class);
+    private final Map<HealthProblem, DebouncedCondition> symptoms = new EnumMap<>(HealthProblem.class);
+    private final Map<HealthProblem, DebouncedCondition> signs = new EnumMap<>(HealthProblem.class);
     /** Keeps the disk marked as slow between two slow operations. */
-    private final Symptom slowDisk = new Symptom(0, 2 * SLOW_MS);
+    private final DebouncedCondition slowDisk = new DebouncedCondition(0, 2 * SLOW_MS);
 
     private long diskWaitMs;
     private long applyWaitMs;
@@ -43,9 +43,14 @@ final class OwnHealthProblems {
         slowDisk.update(diskWaitMs >= SLOW_MS, stepMs);
         for (HealthProblem problem : HealthProblem.values()) {
             // PeerLinks has already confirmed each cut link separately.
-            symptoms.computeIfAbsent(problem, of -> of == HealthProblem.LINK_CUT ? new Symptom(0, 0) : new Symptom(of))
+            symptoms.computeIfAbsent(
+                            problem,
+                            of -> of == HealthProblem.LINK_CUT
+                                    ? new DebouncedCondition(0, 0)
+                                    : new DebouncedCondition(of))
                     .update(isPresent(problem, self, seen), stepMs);
-            signs.computeIfAbsent(problem, of -> new Symptom(0, SIGN_MS)).update(isNear(problem, seen), stepMs);
+            signs.computeIfAbsent(problem, of -> new DebouncedCondition(0, SIGN_MS))
+                    .update(isNear(problem, seen), stepMs);
         }
     }
 
@@ -64,7 +69,7 @@ final class OwnHealthProblems {
             case CONTROL_STALE -> seen.controlStale();
             case DISK_SLOW -> slowDisk.isConfirmed();
             case DISK_SHORT -> seen.diskShort();
-            case LINK_CUT -> !links.cut(Symptom::isConfirmed).isEmpty();
+            case LINK_CUT -> !links.cut(DebouncedCondition::isConfirmed).isEmpty();
         };
     }
 
@@ -80,7 +85,7 @@ final class OwnHealthProblems {
     }
 
     private boolean missesLeader(String self, Observation.Log log) {
-        List<String> cut = links.cut(Symptom::isPresent);
+        List<String> cut = links.cut(DebouncedCondition::isPresent);
         if (!log.leader().isEmpty()) {
             return cut.contains(log.leader());
         }
@@ -91,15 +96,15 @@ final class OwnHealthProblems {
     }
 
     List<HealthProblem> confirmed() {
-        return select(symptoms, Symptom::isConfirmed);
+        return select(symptoms, DebouncedCondition::isConfirmed);
     }
 
     List<HealthProblem> acute() {
-        return select(symptoms, Symptom::isAcute);
+        return select(symptoms, DebouncedCondition::isAcute);
     }
 
     List<HealthProblem> signs() {
-        return select(signs, Symptom::isConfirmed);
+        return select(signs, DebouncedCondition::isConfirmed);
     }
 
     @Nullable
@@ -111,7 +116,8 @@ final class OwnHealthProblems {
         return applyWaitMs >= minMs ? HealthProblem.APPLY_STALLED : null;
     }
 
-    private static List<HealthProblem> select(Map<HealthProblem, Symptom> all, Predicate<Symptom> state) {
+    private static List<HealthProblem> select(
+            Map<HealthProblem, DebouncedCondition> all, Predicate<DebouncedCondition> state) {
         return all.entrySet().stream()
                 .filter(each -> state.test(each.getValue()))
                 .map(Map.Entry::getKey)

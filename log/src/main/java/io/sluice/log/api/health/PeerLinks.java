@@ -22,7 +22,7 @@ final class PeerLinks {
     private final Map<String, Received> overRaft = new TreeMap<>();
     private final Map<String, Received> overBus = new TreeMap<>();
     private final Map<String, Vitals> peers = new TreeMap<>();
-    private final Map<String, Symptom> cuts = new TreeMap<>();
+    private final Map<String, DebouncedCondition> cuts = new TreeMap<>();
     private long nowMs;
 
     private record Received(Vitals vitals, long atMs) {}
@@ -50,7 +50,7 @@ final class PeerLinks {
         running.remove(self);
         cuts.keySet().retainAll(running);
         for (String node : running) {
-            cuts.computeIfAbsent(node, first -> new Symptom(HealthProblem.LINK_CUT))
+            cuts.computeIfAbsent(node, first -> new DebouncedCondition(HealthProblem.LINK_CUT))
                     .update(!isWhole(node), stepMs);
         }
     }
@@ -80,7 +80,7 @@ final class PeerLinks {
         return peers.keySet().stream().filter(this::isHeardFully).toList();
     }
 
-    List<String> cut(Predicate<Symptom> state) {
+    List<String> cut(Predicate<DebouncedCondition> state) {
         return cuts.entrySet().stream()
                 .filter(link -> state.test(link.getValue()))
                 .map(Map.Entry::getKey)

@@ -521,7 +521,7 @@ public final class ShardStateMachine implements LogStateMachine {
         }
     }
 
-    private static void write(List<ByteBuffer> parts, Path file, WritePace pace) throws IOException {
+    private static void write(List<ByteBuffer> parts, Path file, WriteThrottle pace) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (ByteBuffer part : parts) {
                 pace.await(part.remaining());

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  * a slow disk delays a response beyond that close, the responses on the next connection are blocked for minutes. The
  * leader reorders responses itself, so this class does not.
  */
-final class PeerOrder implements AutoCloseable {
+final class AppendSequencer implements AutoCloseable {
     private static final int MAX_COUNT = 4_096;
-    private static final int QUEUE = 10_000;
+    private static final int MAX_QUEUED = 10_000;
     private static final int IDLE_S = 60;
 
-    private final Map<Pair, Line> lines = new ConcurrentHashMap<>();
+    private final Map<Pair, PeerQueue> queues = new ConcurrentHashMap<>();
     private final Map<String, UnappliedEntries> unappliedByGroup = new ConcurrentHashMap<>();
 
     private record Pair(String group, String from) {}
 
-    private record Line(ExecutorService thread, UnappliedEntries unapplied) {}
+    private record PeerQueue(ExecutorService thread, UnappliedEntries unapplied) {}
 
     /**
      * Queues a request, and later runs either {@code serve} or, if the replica is too far behind, {@code busy}.
@@ -41,13 +41,13 @@ final class PeerOrder implements AutoCloseable {
     void run(AppendEntriesRequest request, Executor otherwise, Runnable serve, Runnable busy) {
         Pair pair = new Pair(request.getGroupId(), request.getServerId());
         Node replica = replica(request);
-        if (replica == null || (lines.size() >= MAX_COUNT && !lines.containsKey(pair))) {
+        if (replica == null || (queues.size() >= MAX_COUNT && !queues.containsKey(pair))) {
             otherwise.execute(serve);
             return;
         }
-        Line line = lines.computeIfAbsent(pair, this::newLine);
-        line.thread().execute(() -> {
-            if (line.unapplied().admit(request, appliedIndex(replica))) {
+        PeerQueue queue = queues.computeIfAbsent(pair, this::newQueue);
+        queue.thread().execute(() -> {
+            if (queue.unapplied().admit(request, appliedIndex(replica))) {
                 serve.run();
             } else {
                 busy.run();
@@ -55,13 +55,13 @@ final class PeerOrder implements AutoCloseable {
         });
     }
 
-    private Line newLine(Pair pair) {
-        return new Line(thread(), unappliedByGroup.computeIfAbsent(pair.group(), none -> new UnappliedEntries()));
+    private PeerQueue newQueue(Pair pair) {
+        return new PeerQueue(thread(), unappliedByGroup.computeIfAbsent(pair.group(), none -> new UnappliedEntries()));
     }
 
     /** Returns whether requests of this peer for this group have been served. */
     boolean serves(AppendEntriesRequest request) {
-        return lines.containsKey(new Pair(request.getGroupId(), request.getServerId()));
+        return queues.containsKey(new Pair(request.getGroupId(), request.getServerId()));
     }
 
     /**
@@ -70,10 +70,10 @@ final class PeerOrder implements AutoCloseable {
      * fire a whole period later.
      */
     void closed(AppendEntriesRequest request) {
-        Line line = lines.get(new Pair(request.getGroupId(), request.getServerId()));
+        PeerQueue queue = queues.get(new Pair(request.getGroupId(), request.getServerId()));
         Node replica = replica(request);
-        if (line != null && replica != null) {
-            line.thread().execute(() -> {
+        if (queue != null && replica != null) {
+            queue.thread().execute(() -> {
                 if (request.getServerId().equals(String.valueOf(replica.getLeaderId()))) {
                     replica.resetElectionTimeoutMs(replica.getOptions().getElectionTimeoutMs());
                 }
@@ -98,7 +98,7 @@ final class PeerOrder implements AutoCloseable {
 
     private static ExecutorService thread() {
         ThreadPoolExecutor one =
-                new ThreadPoolExecutor(1, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUE), task -> {
+                new ThreadPoolExecutor(1, 1, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), task -> {
                     Thread created = new Thread(task, "log-append");
                     created.setDaemon(true);
                     return created;
@@ -109,6 +109,6 @@ final class PeerOrder implements AutoCloseable {
 
     @Override
     public void close() {
-        lines.values().forEach(line -> line.thread().shutdown());
+        queues.values().forEach(queue -> queue.thread().shutdown());
     }
 }

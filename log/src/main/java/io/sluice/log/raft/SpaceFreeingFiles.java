@@ -8,18 +8,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file layer that frees {@link HeldSpace} and retries when a change fails on a full disk. A failed fsync is never
- * retried, because the operating system may have dropped the pages. Safe for any thread.
+ * A file layer that frees {@link EmergencySpace} and retries when a change fails on a full disk. A failed fsync is
+ * never retried, because the operating system may have dropped the pages. Safe for any thread.
  */
-record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
+record SpaceFreeingFiles(FileLayer files, EmergencySpace emergency) implements FileLayer {
     @Override
     public LogFile open(Path file, boolean writable) throws IOException {
-        return new FileWithRoom(files.open(file, writable), held);
+        return new SpaceFreeingFile(files.open(file, writable), emergency);
     }
 
     @Override
     public LogFile create(Path file) throws IOException {
-        return new FileWithRoom(held.withRoom(() -> files.create(file)), held);
+        return new SpaceFreeingFile(emergency.retryIfFull(() -> files.create(file)), emergency);
     }
 
     @Override
@@ -39,13 +39,13 @@ record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        held.makeRoom();
+        emergency.freeSpaceIfFull();
         files.createDirectories(directory);
     }
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        held.withRoom(() -> {
+        emergency.retryIfFull(() -> {
             files.rename(from, to);
             return to;
         });
@@ -53,7 +53,7 @@ record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
 
     @Override
     public void link(Path existing, Path link) throws IOException {
-        held.withRoom(() -> {
+        emergency.retryIfFull(() -> {
             files.link(existing, link);
             return link;
         });
@@ -89,7 +89,7 @@ record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
         return files.lock(directory);
     }
 
-    private record FileWithRoom(LogFile file, HeldSpace held) implements LogFile {
+    private record SpaceFreeingFile(LogFile file, EmergencySpace emergency) implements LogFile {
         @Override
         public int read(ByteBuffer target, long offsetBytes) throws IOException {
             return file.read(target, offsetBytes);
@@ -98,7 +98,7 @@ record FilesWithRoom(FileLayer files, HeldSpace held) implements FileLayer {
         @Override
         public void write(ByteBuffer source, long offsetBytes) throws IOException {
             int start = source.position();
-            held.withRoom(() -> {
+            emergency.retryIfFull(() -> {
                 file.write(source.position(start), offsetBytes);
                 return source;
             });

@@ -4,26 +4,26 @@ package io.sluice.client;
  * Detects a period in which the server stores no message and throttles every retry. Such a period is reported to the
  * application once, after it has lasted a second. Safe for any thread.
  */
-final class Standstill {
+final class StallDetector {
     private static final long NOTICED_NS = 1_000_000_000;
 
     private long sinceNs;
     private boolean lasts;
-    private boolean told;
+    private boolean reported;
 
     synchronized void ended() {
         lasts = false;
-        told = false;
+        reported = false;
     }
 
     /** Records that messages must be sent again. Returns whether the application should be notified now. */
-    synchronized boolean goesOn(long nowNs) {
+    synchronized boolean shouldReport(long nowNs) {
         if (!lasts) {
             lasts = true;
             sinceNs = nowNs;
         }
-        boolean news = !told && nowNs - sinceNs > NOTICED_NS;
-        told |= news;
+        boolean news = !reported && nowNs - sinceNs > NOTICED_NS;
+        reported |= news;
         return news;
     }
 }

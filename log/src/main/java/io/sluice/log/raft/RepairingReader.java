@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * node first asks the others for some time. Safe for any thread, but it blocks, so event loops must not call it.
  * Repairs run one at a time.
  */
-final class Repairs {
-    private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+final class RepairingReader {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairingReader.class);
     private static final int MAX_REPAIRS_PER_READ = 1000;
     private static final int ROUNDS = 20;
     private static final long ROUND_PAUSE_MS = 500;
@@ -32,7 +32,7 @@ final class Repairs {
     /** Whether the last fetch found the entry on no other node. Guarded by this object's lock. */
     private boolean notFound;
 
-    Repairs(String log, FileLayer files, RemoteEntries remote) {
+    RepairingReader(String log, FileLayer files, RemoteEntries remote) {
         this.log = log;
         this.files = files;
         this.remote = remote;

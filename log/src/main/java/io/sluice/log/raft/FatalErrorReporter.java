@@ -13,15 +13,15 @@ import org.slf4j.LoggerFactory;
  * <p>While the log is being opened, the failure is only stored, and the caller of {@code open} receives it as an
  * exception.
  */
-final class FatalOnce {
-    private static final Logger LOG = LoggerFactory.getLogger(FatalOnce.class);
+final class FatalErrorReporter {
+    private static final Logger LOG = LoggerFactory.getLogger(FatalErrorReporter.class);
 
     private final String log;
     private final FatalLogError listener;
     private volatile boolean opened;
     private final AtomicReference<@Nullable Throwable> cause = new AtomicReference<>();
 
-    FatalOnce(String log, FatalLogError listener) {
+    FatalErrorReporter(String log, FatalLogError listener) {
         this.log = log;
         this.listener = listener;
     }
@@ -29,12 +29,12 @@ final class FatalOnce {
     void report(Throwable failure) {
         if (cause.compareAndSet(null, failure)) {
             if (opened) {
-                tell(failure);
+                notifyListener(failure);
             }
         }
     }
 
-    private void tell(Throwable failure) {
+    private void notifyListener(Throwable failure) {
         LOG.error("log {} cannot continue: {}", log, failure.getMessage(), failure);
         listener.onFatal(log, failure);
     }

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * in the leader's snapshot. Only segments have checksums. After a power failure, a file that the directory's table
  * lists may be missing. The whole directory is then deleted.
  */
-final class PacedSnapshotStorage extends LocalSnapshotStorage {
-    private static final Logger LOG = LoggerFactory.getLogger(PacedSnapshotStorage.class);
+final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(ThrottledSnapshotStorage.class);
 
     private final Path temporary;
     private final RaftOptions options;
@@ -41,9 +41,9 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
     private volatile Status newestCopy = Status.OK();
     private volatile @Nullable TrimmingClient newestClient;
 
-    PacedSnapshotStorage(String folder, RaftOptions options, SnapshotThrottle receiving) {
-        super(folder, null, options);
-        this.temporary = Path.of(folder, "temp");
+    ThrottledSnapshotStorage(String directory, RaftOptions options, SnapshotThrottle receiving) {
+        super(directory, null, options);
+        this.temporary = Path.of(directory, "temp");
         this.options = options;
         this.receiving = receiving;
     }
@@ -77,8 +77,9 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
         }
         LocalSnapshotWriter writer = new CopyWriter(newestCopy, newestClient);
         try {
-            // JRaft's copier expects this folder to exist: it links the segments that this replica already has there.
-            Files.createDirectories(temporary.resolve(PinnedSegments.FOLDER));
+            // JRaft's copier expects this directory to exist: it links the segments that this replica already has
+            // there.
+            Files.createDirectories(temporary.resolve(PinnedSegments.DIRECTORY));
         } catch (IOException e) {
             LOG.error("cannot create the snapshot directory {}", temporary, e);
             return null;
@@ -151,7 +152,7 @@ final class PacedSnapshotStorage extends LocalSnapshotStorage {
         private final @Nullable TrimmingClient client;
 
         CopyWriter(Status copy, @Nullable TrimmingClient client) {
-            super(temporary.toString(), PacedSnapshotStorage.this, options);
+            super(temporary.toString(), ThrottledSnapshotStorage.this, options);
             this.copy = copy;
             this.client = client;
         }

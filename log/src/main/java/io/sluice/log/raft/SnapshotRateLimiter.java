@@ -1,7 +1,7 @@
 package io.sluice.log.raft;
 
 import com.alipay.sofa.jraft.storage.SnapshotThrottle;
-import io.sluice.log.api.LogStateMachine.WritePace;
+import io.sluice.log.api.LogStateMachine.WriteThrottle;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Safe for any thread. No thread waits while it has the lock.
  */
-final class SnapshotPace implements SnapshotThrottle, WritePace {
+final class SnapshotRateLimiter implements SnapshotThrottle, WriteThrottle {
     private static final double NS_PER_SECOND = 1e9;
     private static final int WAITER_BURSTS_PER_SECOND = 10;
     /** The number of bytes that JRaft requests at a time. */
@@ -27,7 +27,7 @@ final class SnapshotPace implements SnapshotThrottle, WritePace {
     private double allowed;
     private long atNs;
 
-    SnapshotPace(long bytesPerSecond, LongSupplier clockNs) {
+    SnapshotRateLimiter(long bytesPerSecond, LongSupplier clockNs) {
         this.bytesPerSecond = bytesPerSecond;
         this.clockNs = clockNs;
         this.allowed = bytesPerSecond;

@@ -13,7 +13,7 @@ import java.util.Map;
  * <p>If there are too many, the oldest is closed. A real node sends its first request at once, so idle connections of
  * unknown callers cannot lock it out. Safe for any thread.
  */
-final class Newcomers {
+final class UnverifiedConnections {
     static final int MAX_COUNT = 256;
     private static final long MAX_MS = 5_000;
 
@@ -21,7 +21,7 @@ final class Newcomers {
     private final RpcRefusals refusals;
     private final Map<NetSocket, Long> timers = new LinkedHashMap<>();
 
-    Newcomers(Vertx vertx, RpcRefusals refusals) {
+    UnverifiedConnections(Vertx vertx, RpcRefusals refusals) {
         this.vertx = vertx;
         this.refusals = refusals;
     }

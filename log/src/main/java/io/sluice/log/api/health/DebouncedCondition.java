@@ -4,19 +4,19 @@ package io.sluice.log.api.health;
  * A condition that is confirmed once it has been present for {@code confirmMs}, and stays confirmed until it has been
  * absent for {@code healMs}. Confined to one thread.
  */
-final class Symptom {
+final class DebouncedCondition {
     private final long confirmMs;
     private final long healMs;
     private boolean present;
     private boolean confirmed;
     private long sameForMs;
 
-    Symptom(long confirmMs, long healMs) {
+    DebouncedCondition(long confirmMs, long healMs) {
         this.confirmMs = confirmMs;
         this.healMs = healMs;
     }
 
-    Symptom(HealthProblem of) {
+    DebouncedCondition(HealthProblem of) {
         this(of.confirmMs, of.healMs);
     }
 

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
  * <p>If the followers are faster than the leader, JRaft commits an entry before the leader's disk has it. But message
  * bodies are read from the local disk, and a snapshot links the local files. Safe for any thread.
  */
-final class OwnDisk {
-    private static final long LOOK_AGAIN_MS = 100;
+final class LocalWriteBarrier {
+    private static final long RECHECK_MS = 100;
     private static final long WAIT_AFTER_CLOSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final LongSupplier lastIndex;
@@ -18,7 +18,7 @@ final class OwnDisk {
     private long closedNs;
 
     /** @param lastIndex returns the index of the last entry on the local disk */
-    OwnDisk(LongSupplier lastIndex) {
+    LocalWriteBarrier(LongSupplier lastIndex) {
         this.lastIndex = lastIndex;
     }
 
@@ -33,7 +33,7 @@ final class OwnDisk {
         synchronized (this) {
             while (lastIndex.getAsLong() < index && (!closed || System.nanoTime() - closedNs < WAIT_AFTER_CLOSE_NS)) {
                 try {
-                    wait(LOOK_AGAIN_MS);
+                    wait(RECHECK_MS);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return;

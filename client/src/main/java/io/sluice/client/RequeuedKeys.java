@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
  * <p>Each delivery states which of the consumer's settlement frames the server had applied when it dispatched the
  * message. So a delivery is stale exactly if its key was requeued by a later frame. Safe for any thread.
  */
-final class ReturnedKeys {
+final class RequeuedKeys {
     private final Map<String, Returned> keys = new HashMap<>();
     /** Each message reads this without the lock, because most consumers never requeue a message. */
     private volatile boolean empty = true;
@@ -64,7 +64,7 @@ final class ReturnedKeys {
     }
 
     /** Returns whether a message that no handler has started was requeued with an earlier message of its key. */
-    boolean include(Delivery delivery) {
+    boolean isStale(Delivery delivery) {
         return !empty && find(delivery);
     }
 

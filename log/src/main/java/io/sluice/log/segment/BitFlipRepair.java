@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 
 /** Repairs a single flipped bit in a short, checksummed range of bytes, by trying each bit. */
-final class OneBit {
-    private OneBit() {}
+final class BitFlipRepair {
+    private BitFlipRepair() {}
 
     /** Flips the bit that makes the bytes valid. If there is no such bit, leaves them unchanged and returns false. */
     static boolean restore(ByteBuffer bytes, Predicate<ByteBuffer> isValid) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The disk of a leader is slower than those of the others, which are a majority without it. */
 @Execution(ExecutionMode.CONCURRENT)
-final class OwnDiskTest {
+final class LocalWriteBarrierTest {
     @TempDir
     Path folder;
 
@@ -74,7 +74,7 @@ final class OwnDiskTest {
     @Test
     void aClosingLogStillWaitsForItsDisk() {
         AtomicLong lastIndex = new AtomicLong();
-        OwnDisk disk = new OwnDisk(lastIndex::incrementAndGet);
+        LocalWriteBarrier disk = new LocalWriteBarrier(lastIndex::incrementAndGet);
         disk.close();
 
         disk.await(4);

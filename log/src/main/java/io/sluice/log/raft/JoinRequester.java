@@ -20,18 +20,18 @@ import org.slf4j.LoggerFactory;
  * Asks the peers every second to admit this replica to its Raft group, until the leader reports that it has joined. A
  * member also asks while it has no leader, because a removed replica is not notified. Safe for any thread.
  */
-final class Joining implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
+final class JoinRequester implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinRequester.class);
     private static final long ASK_EVERY_MS = 1000;
-    private static final int ASKS_BETWEEN_LINES = 10;
+    private static final int REQUESTS_PER_LOG_LINE = 10;
     /** The refusals after which a member treats itself as removed. A deposed leader can briefly refuse in error. */
-    private static final int REFUSALS_BELIEVED = 5;
+    private static final int REFUSALS_UNTIL_REMOVED = 5;
 
     private final Vertx vertx;
     private final Replica replica;
     private final ReplicaFile file;
     private final Map<String, SocketAddress> peers;
-    private final Watched watched;
+    private final LocalReplica local;
     private final BiFunction<String, Question, CompletableFuture<Answer>> ask;
     private final String log;
     private final String self;
@@ -47,7 +47,7 @@ final class Joining implements AutoCloseable {
     private boolean done;
 
     /** The local replica. */
-    interface Watched {
+    interface LocalReplica {
         long lastIndex();
 
         boolean hasLeader();
@@ -67,7 +67,7 @@ final class Joining implements AutoCloseable {
             Map<String, SocketAddress> peers,
             BiFunction<String, Question, CompletableFuture<Answer>> ask) {}
 
-    Joining(Parts parts, Replica replica, ReplicaFile file, Watched watched) {
+    JoinRequester(Parts parts, Replica replica, ReplicaFile file, LocalReplica local) {
         this.vertx = parts.vertx();
         this.log = parts.log();
         this.self = parts.self();
@@ -75,7 +75,7 @@ final class Joining implements AutoCloseable {
         this.ask = parts.ask();
         this.replica = replica;
         this.file = file;
-        this.watched = watched;
+        this.local = local;
         this.joined = replica.stage() == Stage.MEMBER;
     }
 
@@ -89,22 +89,22 @@ final class Joining implements AutoCloseable {
     }
 
     private synchronized void askAll() {
-        if (done || (joined && watched.hasLeader())) {
+        if (done || (joined && local.hasLeader())) {
             refusals = 0;
             return;
         }
-        if (!joined && watched.leads()) {
+        if (!joined && local.leads()) {
             joined = true;
             var unused = vertx.executeBlocking(this::noteJoined);
             return;
         }
-        Question question = new Question(log, self, replica.incarnation(), watched.lastIndex());
+        Question question = new Question(log, self, replica.incarnation(), local.lastIndex());
         for (String peer : peers.keySet()) {
             if (!peer.equals(self)) {
                 var unused = ask.apply(peer, question).thenAccept(answer -> answered(peer, answer));
             }
         }
-        if (++asks % ASKS_BETWEEN_LINES == 0 && !joined) {
+        if (++asks % REQUESTS_PER_LOG_LINE == 0 && !joined) {
             logWait(question.lastIndex());
         }
     }
@@ -133,8 +133,8 @@ final class Joining implements AutoCloseable {
             Peers.parse(answer.why(), peers::putIfAbsent);
         }
         if (joined) {
-            if (answer.verdict() == Verdict.REFUSED && ++refusals == REFUSALS_BELIEVED) {
-                watched.removed(answer.why());
+            if (answer.verdict() == Verdict.REFUSED && ++refusals == REFUSALS_UNTIL_REMOVED) {
+                local.removed(answer.why());
             }
             return;
         }
@@ -145,7 +145,7 @@ final class Joining implements AutoCloseable {
             incomplete.remove(peer);
         }
         // The first refusals are not logged, because the leader may not yet expect a replica that has just moved here.
-        if (answer.verdict() == Verdict.REFUSED && asks % ASKS_BETWEEN_LINES == 0) {
+        if (answer.verdict() == Verdict.REFUSED && asks % REQUESTS_PER_LOG_LINE == 0) {
             LOG.error("log {}: leader {} refuses to admit this node: {}{}", log, peer, answer.why(), remedy(answer));
         }
         if (answer.verdict() == Verdict.JOINED) {

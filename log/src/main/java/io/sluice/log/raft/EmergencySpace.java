@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
  * <p>The space is freed in small pieces, because the other program takes whatever is free. The file's content has no
  * meaning, and the file may be missing. Safe for any thread.
  */
-final class HeldSpace {
+final class EmergencySpace {
     static final String FILE = "held-space";
     static final int PIECE_BYTES = 256 << 10;
     private static final long MAX_BYTES = 16 << 20;
-    private static final Logger LOG = LoggerFactory.getLogger(HeldSpace.class);
+    private static final Logger LOG = LoggerFactory.getLogger(EmergencySpace.class);
 
     private final Path file;
     private final long reserveBytes;
@@ -30,11 +30,11 @@ final class HeldSpace {
     private boolean inUse;
 
     /** Whether space has been freed since the disk last had its reserve. */
-    private volatile boolean madeRoom;
+    private volatile boolean freedSpace;
 
     /** @param deleteSpare deletes a spare segment file, and returns whether there was one */
-    HeldSpace(Path folder, long reserveBytes, LongSupplier freeBytes, BooleanSupplier deleteSpare) {
-        this.file = folder.resolve(FILE);
+    EmergencySpace(Path directory, long reserveBytes, LongSupplier freeBytes, BooleanSupplier deleteSpare) {
+        this.file = directory.resolve(FILE);
         this.reserveBytes = reserveBytes;
         this.freeBytes = freeBytes;
         this.deleteSpare = deleteSpare;
@@ -43,17 +43,17 @@ final class HeldSpace {
     /** Grows the file to its full size, as far as that leaves the reserve free. */
     synchronized void refill() {
         long missingBytes = Math.min(MAX_BYTES, reserveBytes) - file.toFile().length();
-        if (madeRoom && hasRoomForPiece()) {
-            madeRoom = false;
+        if (freedSpace && hasSpaceForPiece()) {
+            freedSpace = false;
         }
-        if (missingBytes <= 0 || !hasRoomForPiece()) {
+        if (missingBytes <= 0 || !hasSpaceForPiece()) {
             return;
         }
         // Random, because a file system that compresses allocates nothing for zeros.
         SplittableRandom random = new SplittableRandom();
         byte[] piece = new byte[PIECE_BYTES];
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (missingBytes > 0 && hasRoomForPiece()) {
+            while (missingBytes > 0 && hasSpaceForPiece()) {
                 random.nextBytes(piece);
                 missingBytes -= channel.write(ByteBuffer.wrap(piece));
             }
@@ -63,7 +63,7 @@ final class HeldSpace {
         }
     }
 
-    private boolean hasRoomForPiece() {
+    private boolean hasSpaceForPiece() {
         return freeBytes.getAsLong() - PIECE_BYTES >= reserveBytes;
     }
 
@@ -72,42 +72,42 @@ final class HeldSpace {
     }
 
     /** Deletes a spare segment file, or else frees one piece, if the disk is full. Returns whether it freed space. */
-    synchronized boolean makeRoom() {
+    synchronized boolean freeSpaceIfFull() {
         if (!isDiskFull()) {
             return false;
         }
         if (deleteSpare.getAsBoolean()) {
-            madeRoom = true;
+            freedSpace = true;
             return true;
         }
-        long heldBytes = file.toFile().length();
-        if (heldBytes == 0) {
+        long fileBytes = file.toFile().length();
+        if (fileBytes == 0) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(Math.max(0, heldBytes - PIECE_BYTES));
+            channel.truncate(Math.max(0, fileBytes - PIECE_BYTES));
         } catch (IOException e) {
             LOG.warn("{} could not shrink: {}", file, e.getMessage());
             return false;
         }
-        madeRoom = true;
+        freedSpace = true;
         if (!inUse) {
             inUse = true;
-            LOG.warn("the disk is full: the node now uses the {} bytes of {}; free some space", heldBytes, file);
+            LOG.warn("the disk is full: the node now uses the {} bytes of {}; free some space", fileBytes, file);
         }
         return true;
     }
 
     /** Runs idempotent work. While the work fails on a full disk, frees more space and retries it. */
-    <T> T withRoom(Work<T> work) throws IOException {
+    <T> T retryIfFull(Work<T> work) throws IOException {
         boolean repeatedAsItIs = false;
         while (true) {
             try {
                 return work.run();
             } catch (IOException e) {
-                if (makeRoom()) {
+                if (freeSpaceIfFull()) {
                     repeatedAsItIs = false;
-                } else if (repeatedAsItIs || !madeRoom) {
+                } else if (repeatedAsItIs || !freedSpace) {
                     throw e;
                 } else {
                     // Another thread may have freed space since the failure.

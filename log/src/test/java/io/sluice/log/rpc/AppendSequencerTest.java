@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class PeerOrderTest {
+final class AppendSequencerTest {
     private static final String GROUP = "peer-order";
     private static final PeerId SELF = new PeerId("follower", 1);
     private static final PeerId LEADER = new PeerId("leader", 1);
@@ -16,7 +16,7 @@ final class PeerOrderTest {
     @Test
     void onlyTheEndOfTheLeadersConnectionStartsTheElectionTimerAnew() throws Exception {
         try (FakeReplica replica = new FakeReplica(GROUP, SELF);
-                PeerOrder order = new PeerOrder()) {
+                AppendSequencer order = new AppendSequencer()) {
             replica.leader = LEADER;
             close(order, new PeerId("deposed", 1));
             assertThat(replica.timerResets).hasValue(0);
@@ -25,7 +25,7 @@ final class PeerOrderTest {
         }
     }
 
-    private static void close(PeerOrder order, PeerId sender) throws Exception {
+    private static void close(AppendSequencer order, PeerId sender) throws Exception {
         AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder()
                 .setGroupId(GROUP)
                 .setServerId(sender.toString())

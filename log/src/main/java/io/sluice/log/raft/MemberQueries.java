@@ -17,7 +17,7 @@ import java.util.function.Function;
  * Serves and sends the queries about a log's members that nodes exchange to form and join a Raft group. It also
  * responds for logs that are not open yet. Safe for any thread.
  */
-final class MemberDesk {
+final class MemberQueries {
     private static final long ASK_TIMEOUT_MS = 2_000;
     private static final LogConfiguration UNKNOWN = new LogConfiguration(List.of(), List.of());
 
@@ -25,7 +25,7 @@ final class MemberDesk {
     private final Map<String, ReplicaAdmission> open = new ConcurrentHashMap<>();
 
     /** @param files returns the replica file of the log with the given name */
-    MemberDesk(Function<String, ReplicaFile> files) {
+    MemberQueries(Function<String, ReplicaFile> files) {
         this.files = files;
     }
 

@@ -14,16 +14,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class PacedSnapshotStorageTest {
+final class ThrottledSnapshotStorageTest {
     @TempDir
     private Path folder;
 
-    private PacedSnapshotStorage storage;
+    private ThrottledSnapshotStorage storage;
 
     @BeforeEach
     void open() {
-        storage = new PacedSnapshotStorage(
-                folder.toString(), new RaftOptions(), new SnapshotPace(1 << 20, System::nanoTime));
+        storage = new ThrottledSnapshotStorage(
+                folder.toString(), new RaftOptions(), new SnapshotRateLimiter(1 << 20, System::nanoTime));
         assertThat(storage.init(null)).isTrue();
     }
 
@@ -37,7 +37,7 @@ final class PacedSnapshotStorageTest {
     /** Without it, JRaft's copier logs an error for each segment that the replica has, and fetches it again. */
     @Test
     void aCopyBeginsWithTheFolderIntoWhichSegmentsAreLinked() {
-        assertThat(Path.of(storage.create(false).getPath(), PinnedSegments.FOLDER))
+        assertThat(Path.of(storage.create(false).getPath(), PinnedSegments.DIRECTORY))
                 .isDirectory();
     }
 
