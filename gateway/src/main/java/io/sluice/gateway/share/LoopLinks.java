@@ -24,6 +24,7 @@ public final class LoopLinks {
     /** The links of a tenant share this, so that they leave memory for its clients while a rate delays them. */
     private static final int TENANT_PAGE_BYTES = 4 << 20;
 
+    /** The size limit of one read of a link. A larger message is read alone. */
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
     private final LinkHost host;

@@ -9,6 +9,7 @@ import java.util.function.ObjIntConsumer;
 
 /** Chooses the messages of one tenant that this node follows, and passes their steps on. Safe for any thread. */
 final class TenantTrace {
+    /** The rate at which one tenant's traces may read log entries. Above it, dead letters and drops are sampled. */
     private static final int READS_PER_SECOND = 20;
     private static final long UNKNOWN = -1;
 

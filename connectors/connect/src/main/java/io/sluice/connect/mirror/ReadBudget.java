@@ -7,6 +7,7 @@ import io.sluice.client.ConsumerOptions;
  * each reader gets one message of any size. Safe for any thread.
  */
 final class ReadBudget {
+    /** The size limit of the messages that a mirror has in memory. It reads further messages later. */
     private static final int MAX_BYTES = 16 << 20;
 
     /** A fifth of the quota {@code unackedMessages} of the plan {@code standard}. */

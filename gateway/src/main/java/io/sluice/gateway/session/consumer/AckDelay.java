@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  * <p><em>Confined to:</em> one event loop.
  */
 final class AckDelay {
+    /** The maximum number of delayed acks of one consumer. With more, the acks are logged at once. */
     static final int MAX_DELAYED_COUNT = 32;
 
     /** With the count, this keeps delayed acks within a quarter of the smallest prefetch that permits a delay. */

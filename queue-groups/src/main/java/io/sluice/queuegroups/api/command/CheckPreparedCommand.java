@@ -12,6 +12,7 @@ import java.util.List;
  * <p>Layout 6: {@code u8 count}, then {@code u64 queueId, u8 checkCount, string id} for each message.
  */
 public record CheckPreparedCommand(List<Overdue> messages) implements Payload {
+    /** Each message needs one bit of the response. The next check gets any further messages. */
     public static final int MAX_COUNT = 60;
 
     /** @param checkCount as the query has found it. If another check has happened since, this one does not */

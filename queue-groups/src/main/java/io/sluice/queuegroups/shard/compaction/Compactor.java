@@ -36,6 +36,9 @@ public final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final long REST_MS = 3_000;
     private static final long MIN_TABLE_BYTES = 64 << 10;
+    /**
+     * The size limit of one round's key table, which is enough for 1.3 million new keys. More keys need more rounds.
+     */
     private static final long MAX_TABLE_BYTES = 32 << 20;
 
     /** Runs are divided only while the tenant's backlog memory could grow by this part. */

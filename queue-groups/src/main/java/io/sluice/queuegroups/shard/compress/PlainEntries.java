@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for any thread, except for {@link #forApply}.
  */
 public final class PlainEntries {
+    /** The size limit of the readers' cache. An evicted entry is decompressed again when a reader needs it. */
     static final int MAX_READ_CACHE_BYTES = 4 << 20;
 
     private final Map<Long, ByteBuffer> applied = new ConcurrentHashMap<>();

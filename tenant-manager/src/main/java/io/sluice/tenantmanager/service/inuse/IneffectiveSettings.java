@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * what an option decides, and a filter with a foreign wildcard. It has no side effects.
  */
 final class IneffectiveSettings {
+    /** The maximum number of warnings that one request collects. Further warnings are not counted. */
     private static final int MAX_WARNINGS = 100;
 
     /** Finds NATS's wildcard {@code >}, MQTT's wildcard {@code +}, or a comma between several filters. */
