@@ -31,7 +31,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the sample database Pagila to PostgreSQL and MariaDB on the default plan, while it changes and while processes
- * are killed. docs/reference/connector-capture.md says how to get it.
+ * are killed. The test needs Debian's packages {@code postgresql} and {@code mariadb-server-core}. Run it with:
+ *
+ * <pre>
+ * git clone https://github.com/devrimgunduz/pagila ../pagila
+ * git -C ../pagila checkout 5ba5a57        # the newest versions need PostgreSQL 18 and pgvector
+ * ./mvnw -B verify -pl connectors/connect -am -Dit.test=PagilaIT -Dfailsafe.failIfNoSpecifiedTests=false \
+ *     -Dsluice.test.pagila="$PWD/../pagila"
+ * </pre>
  */
 @Timeout(900)
 @EnabledIfSystemProperty(named = "sluice.test.pagila", matches = ".+", disabledReason = "runs only when asked")
