@@ -153,9 +153,7 @@ final class NodeStarter {
         security.entered();
         SecretIdsFile.store(keys.ids(), data.path());
         ShardTenantLookup link = link(tenants, meters);
-        ClusterMapApplier placed =
-                new ClusterMapApplier(data.path(), config.node().id(), logs);
-        placed.follow(map);
+        ClusterMapApplier placed = follow(map, data, logs);
         QueueGroups groups = startGroups(shardsIn(vertx, logs, meters, link, identity(map, data), placed), data, link);
         requireShards(groups, tenants, reports.last(), logs);
         reports.own().addReplicas(groups::shards);
@@ -179,6 +177,13 @@ final class NodeStarter {
         }
         parts.add("members", new MemberDriver(vertx, config.node().id(), logs, tenants, groups, placed));
         return node(endpoints, data, reports, gateway, List.of(certificate::reload, security::reload, admin::reload));
+    }
+
+    private ClusterMapApplier follow(ClusterMap map, DataFolder data, LogNode logs) throws IOException {
+        ClusterMapApplier applier =
+                new ClusterMapApplier(data.path(), config.node().id(), logs);
+        applier.follow(map);
+        return applier;
     }
 
     private static void informAboutNodes(

@@ -75,8 +75,8 @@ final class Shutdown {
     void fatal(String log, Throwable cause) {
         try {
             LOG.error(
-                    "the log {} has failed; this node exits now, without confirming anything more. All"
-                            + " confirmed messages are on disk. Cause: {}",
+                    "the log {} has failed; this node exits now, without confirming anything more. Everything"
+                            + " that this log has confirmed is on disk. Cause: {}",
                     log,
                     cause.toString(),
                     cause);

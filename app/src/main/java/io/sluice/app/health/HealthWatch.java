@@ -79,7 +79,7 @@ public final class HealthWatch implements AutoCloseable {
             tell(verdict.vitals(), nowMs);
         } catch (RuntimeException e) {
             if (!thread.isShutdown()) {
-                LOG.error("the health check of this node failed", e);
+                LOG.error("the health check of this node could not be run", e);
             }
         }
     }

@@ -253,15 +253,7 @@ public final class RaftLogNode implements LogNode {
         SegmentStore store = openStore(name, repairs, failure, machine);
         remote.serve(name, store);
         RaftNodeOptions raft = new RaftNodeOptions(transport, machine::mayLead);
-        SnapshotRule rule =
-                new SnapshotRule(settings, () -> raft.lowestMissing(Long.MAX_VALUE), store::isActiveSegmentNearlyFull);
-        Snapshots snapshots = new Snapshots(
-                name,
-                store,
-                repairs,
-                rule,
-                settings.relocateBelowPercent(),
-                new Snapshots.Disk(writing, disk.emergencySpace()));
+        Snapshots snapshots = createSnapshots(name, store, repairs, raft);
         MachineAdapter adapter = new MachineAdapter(
                 options.nodeId(),
                 machine,
@@ -294,6 +286,14 @@ public final class RaftLogNode implements LogNode {
         failure.opened();
         LogMeters.register(meters, log, store.spares());
         return log;
+    }
+
+    private Snapshots createSnapshots(String name, SegmentStore store, RepairingReader repairs, RaftNodeOptions raft) {
+        LogSettings settings = options.settings();
+        SnapshotRule rule =
+                new SnapshotRule(settings, () -> raft.lowestMissing(Long.MAX_VALUE), store::isActiveSegmentNearlyFull);
+        Snapshots.Disk snapshotDisk = new Snapshots.Disk(writing, disk.emergencySpace());
+        return new Snapshots(name, store, repairs, rule, settings.relocateBelowPercent(), snapshotDisk);
     }
 
     private SegmentStore openStore(

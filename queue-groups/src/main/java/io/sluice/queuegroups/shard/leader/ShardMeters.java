@@ -59,7 +59,7 @@ public final class ShardMeters {
                         number)::add);
         meters.gauge(
                 "sluice_shard_moves_groups",
-                "1 while a queue group moves into or out of the shard",
+                "1 while a queue group moves into the shard, or is frozen for a move or an export",
                 () -> machine.fixedFrom() == Long.MAX_VALUE ? 0 : 1,
                 "shard",
                 number);

@@ -86,7 +86,8 @@ final class MergeRequest {
         if (request.parameter("as") != null || request.isTrue("holdExpiry")) {
             throw Declined.invalid(
                     "merge",
-                    "a merge keeps the queue's name, and its messages start anew: leave out as and holdExpiry");
+                    "a merge keeps the queue's name, and its messages get the new queue's TTL:"
+                            + " leave out as and holdExpiry");
         } else if (!state.has(FormatFeature.QUEUE_MERGES)) {
             throw Declined.invalid(
                     "merge",
