@@ -15,7 +15,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The entry point of this module. It starts the replicated logs of a node, and opens logs for offline work. */
+/**
+ * The entry point of this module. A <em>log</em> is the Raft log of one shard, and a node has one replica of each of
+ * its logs. This class starts the logs of a running node, and opens or creates logs for tools that run while the node
+ * is stopped, such as a restore.
+ */
 public final class LogNodes {
     private LogNodes() {}
 

@@ -5,11 +5,14 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Preserves the files of a running log for a backup, on the log's leader. Safe for any thread.
+ * Takes a backup of one running Raft log, on the log's leader. The result is an <em>image</em>: a snapshot and the
+ * segment files up to a fixed last entry. Hard links preserve those files while the caller copies them, and the log
+ * continues meanwhile. Safe for any thread.
  *
- * <p>The steps are {@link #prepare}, {@link #pause}, {@link #resume} and {@link #keep}. If several logs are paused at
- * the same time, their images are consistent with each other. A step throws {@link IOException} if the image would not
- * be valid.
+ * <p>The caller runs {@link #prepare}, {@link #pause}, {@link #resume} and {@link #linkFiles}, then reads the files,
+ * and ends with {@link #release}. If several logs are paused at the same time, their images are consistent with each
+ * other. A method throws {@link IOException} if the image would not be valid, for example because the leader has
+ * changed.
  */
 public interface LogBackup {
     /**
@@ -20,7 +23,7 @@ public interface LogBackup {
      */
     record Image(String cluster, long term, long snapshotIndex, long lastIndex, SortedMap<String, Long> fileBytes) {}
 
-    /** Tries to take a snapshot, so that the image has few dead entries. */
+    /** Tries to take a snapshot, so that the image contains few entries that are no longer needed. */
     CompletionStage<Void> prepare();
 
     /**
@@ -33,7 +36,7 @@ public interface LogBackup {
     void resume() throws IOException;
 
     /** Creates hard links to the image's files, replacing those of an earlier image. Blocks. */
-    Image keep() throws IOException;
+    Image linkFiles() throws IOException;
 
     /** Checks every record of a file, and returns its SHA-256 in hexadecimal. Blocks. */
     String checksum(String file) throws IOException;

@@ -7,14 +7,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supplies the timestamps of a log's entries. This is the cluster's time, unless an applied entry has a later time.
+ * Supplies the timestamps that a leader writes into a log's entries. The state machine has no other clock, so its
+ * delays and expiries depend on them. A timestamp is the <em>cluster's time</em>, on which the nodes agree, unless an
+ * applied entry has a later time.
  *
- * <p>An entry can be ahead of the cluster's time if all nodes were restarted after their clocks had been wrong. Time
- * then continues from that entry, 5 % slower, until the cluster's time has caught up. It never stops. Every replica
- * follows the entries that it applies, so a new leader continues from the time of the previous leader.
+ * <p>An entry can be ahead of the cluster's time if all nodes were restarted after their clocks had been wrong. This
+ * clock then continues from that entry, 5 % slower than real time, until the cluster's time has caught up. It never
+ * stops. Every replica adjusts its clock to the entries that it applies, so a new leader continues from the time of the
+ * previous leader.
  *
- * <p><em>Invariants:</em> the time never decreases, and is never behind an entry that this replica has applied. Safe
- * for any thread, but only one thread may apply entries.
+ * <p><em>Invariants:</em> the time never decreases. Once the cluster's time is known, the time is not behind an entry
+ * that this replica applies. Safe for any thread, but only one thread may apply entries.
  */
 public final class LogClock implements LongSupplier {
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
@@ -28,8 +31,9 @@ public final class LogClock implements LongSupplier {
     private boolean hasLed;
 
     /**
-     * The time of an entry that was ahead of this clock, and when it was applied. It advances by the monotonic clock,
-     * so that a step of the cluster's time reduces the lead instead of moving the log beyond the true time.
+     * The time of an entry that was ahead of this clock, and when it was applied. That time advances by the monotonic
+     * clock. So if the cluster's time jumps forward, the gap shrinks, and the log's time does not jump beyond the true
+     * time.
      */
     private record Lead(long entryMs, long atNs) {
         long timeMs(long nowNs) {

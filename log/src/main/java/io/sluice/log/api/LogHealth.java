@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The measurements and actions that a node's health check needs from its logs. Safe for any thread. Only
- * {@link #probeDisk} waits for the disk, and no method waits for Raft or a state machine.
+ * The measurements and actions that a node's health check needs from its Raft logs: it detects a hung disk or state
+ * machine, exchanges health reports ({@link Vitals}) with other nodes, and silences the replicas of a stalled node.
+ * Safe for any thread. Only {@link #probeDisk} waits for the disk, and no method waits for Raft or a state machine.
  */
 public interface LogHealth {
     /** Returns the age of the oldest running disk operation, or 0 if there is none. */
@@ -22,12 +23,12 @@ public interface LogHealth {
     String leader(String log);
 
     /**
-     * Mutes exactly these logs. A muted replica sends no entries, heartbeats or requests for votes, so the other
-     * replicas elect a new leader.
+     * Mutes these logs, and unmutes all others. A muted replica sends no entries, heartbeats or requests for votes, so
+     * the other replicas elect a new leader.
      */
     void mute(Set<String> logs);
 
-    /** Sends vitals to a node's Raft port, without a guarantee of delivery. */
+    /** Sends this node's health report to another node's Raft port, without a guarantee of delivery. */
     void tell(String node, Vitals vitals);
 
     /** @param listener gets the vitals of other nodes, and must not block */

@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads and changes the members of a log's Raft group. Safe for any thread.
+ * Reads and changes the members of a log's Raft group. A member is a <em>voter</em>, which counts towards a majority,
+ * or a <em>learner</em>, which only receives the entries. Safe for any thread.
  *
  * <p>Only the leader can make a change. Changes run one at a time, have a timeout, and fail with
  * {@link MembershipException}. A change that is already in effect succeeds.

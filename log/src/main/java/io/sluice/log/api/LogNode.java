@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated logs of one node, which share one Raft port. Created by {@code LogNodes.start}. */
+/**
+ * Opens and closes one node's replicas of the Raft logs. Each shard has one log, and all logs of a node share its Raft
+ * port and its data directory. Created by {@code LogNodes.start}.
+ */
 public interface LogNode extends AutoCloseable {
     /**
      * Opens and recovers a log, and joins its Raft group. Returns once the state is restored, and all entries that are

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads applied entries again, by index. Safe for any thread. */
+/**
+ * Reads applied log entries again, by index. Message bodies stay in the entries that published them, so deliveries read
+ * them through this interface. Safe for any thread.
+ */
 public interface LogReader {
     /**
-     * Returns the entry if it is in the tail cache, or else null. Never blocks. The buffer is read-only, and its
-     * position is 0.
+     * Returns the entry if it is among the newest entries, which are cached in memory, or else null. Never blocks. The
+     * buffer is read-only, and its position is 0.
      */
     @Nullable
     ByteBuffer cached(long index);

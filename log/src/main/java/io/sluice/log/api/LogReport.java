@@ -3,7 +3,8 @@ package io.sluice.log.api;
 import java.util.List;
 
 /**
- * The result of an offline check of one log's directory.
+ * The result of an offline check of one log's directory. The <em>Raft range</em> is the entries that Raft still needs.
+ * Older entries stay on disk as long as they contain live messages.
  *
  * @param name the name of the log
  * @param segments the number of segment files

@@ -5,8 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The state machine to which a log applies its committed entries. Every method but {@link #mayLead},
- * {@link #plainBytes} and {@link Capture#write} is called on the shard's apply thread.
+ * The state machine to which a Raft log applies its committed entries. Message bodies stay in the log, and the state
+ * only refers to their entries. Such a reference is a <em>pin</em>, and keeps the entry on disk even after a snapshot.
+ *
+ * <p>Every method but {@link #readFrom}, {@link #mayLead}, {@link #plainBytes} and {@link Capture#write} is called on
+ * the shard's apply thread.
  *
  * <p>Obligations of an implementation:
  *
@@ -30,17 +33,18 @@ public interface LogStateMachine {
     void apply(long index, ByteBuffer entry);
 
     /**
-     * Returns the size of an entry after the machine has decompressed it. The distance between snapshots and the tail
-     * cache count this size. Called on any thread; must not block or throw.
+     * Returns the size of an entry after the state machine has decompressed it. The log counts this size when it
+     * decides on the next snapshot, and when it limits its cache of recent entries. Called on any thread; must not
+     * block or throw.
      */
     default int plainBytes(ByteBuffer entry) {
         return entry.remaining();
     }
 
     /**
-     * Called when this replica leads, and has applied all entries that were committed before its election. The machine
-     * may perform effects from now on. {@link ReplicatedLog#isLeader} becomes true before this call, but can be false
-     * for a while within the term.
+     * Called when this replica leads, and has applied all entries that were committed before its election. The state
+     * machine may perform effects, such as deliveries and confirms, from now on. {@link ReplicatedLog#isLeader} becomes
+     * true before this call, but can be false for a while within the term.
      */
     void onLeading(long term);
 

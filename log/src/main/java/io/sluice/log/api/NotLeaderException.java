@@ -1,6 +1,6 @@
 package io.sluice.log.api;
 
-/** Reports that an append was refused because this replica does not lead. The entry was not logged. */
+/** Reports that an append was refused because this replica does not lead. The entry is not in the Raft log. */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final String leader;

@@ -6,11 +6,12 @@ import java.util.List;
 
 /**
  * The identity that a node sends first on each connection to another node, on the ports of Raft, the event bus and
- * Hazelcast. The receiver compares it with its own identity.
+ * Hazelcast. The receiver compares it with its own identity, and refuses a connection that was meant for another node.
  *
- * <p>An address can pass to another node at any time, even to a node of another cluster. Clusters often have the same
- * name and the same node ids, so the greeting also compares their secrets. This guards against mistakes, whereas TLS
- * guards against attackers. Releases before format 7 neither send nor check a greeting. Immutable.
+ * <p>An IP address can pass to another node at any time, even to a node of another cluster. Clusters often have the
+ * same name and the same node ids, so the receiver also compares the ids of the cluster secret's keys. This guards
+ * against mistakes, whereas TLS guards against attackers. Releases older than format version 7 neither send nor check a
+ * greeting. Immutable.
  *
  * @param secretIds the ids of the keys in the cluster secret. Two nodes of a cluster have at least one in common
  */
@@ -56,7 +57,10 @@ public record PeerGreeting(String cluster, String node, List<String> secretIds) 
         return fields[0].equals(ANY_NODE) ? "" : misdirection("node " + caller, fields[0]);
     }
 
-    /** As {@link #refusal}, for a caller that has named only the node that it has called. */
+    /**
+     * Returns why this node refuses a connection that was meant for {@code calledNode}, or an empty string if this is
+     * that node.
+     */
     public String misdirection(String caller, String calledNode) {
         return calledNode.equals(node)
                 ? ""

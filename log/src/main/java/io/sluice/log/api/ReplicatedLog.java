@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One shard's replicated log. The leader appends entries, and every replica applies them in order.
+ * One shard's Raft log. The leader appends entries, and every replica applies them in order to its
+ * {@link LogStateMachine}. The entries are stored in files of a fixed size, the <em>segments</em>.
  *
  * <p>Obligations of an implementation:
  *
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  *       apply thread).
  *   <li>After a failed write or fsync, nothing more is applied or confirmed, and the node exits
  *       ({@link FatalLogError}).
- *   <li>An applied entry stays readable through {@link #reader()} until the machine no longer pins its index.
+ *   <li>An applied entry stays readable through {@link #reader()} as long as the state machine refers to it.
  * </ol>
  */
 public interface ReplicatedLog extends AutoCloseable {
@@ -50,7 +51,7 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     List<SparseSegment> sparseSegments();
 
-    /** Takes a snapshot now, and releases the segments that are no longer pinned. Completes when both are done. */
+    /** Takes a snapshot now, and frees the segments that are no longer needed. Completes when both are done. */
     CompletionStage<Void> snapshot();
 
     /**
@@ -73,8 +74,8 @@ public interface ReplicatedLog extends AutoCloseable {
     default void onWrite(WriteListener listener) {}
 
     /**
-     * Returns the last entry that a follower has confirmed to this leader as being on its disk; 0 while that is not
-     * known. Any thread, without waiting.
+     * Returns the last entry that a follower has confirmed to this leader as being on its disk, or 0 while that is
+     * unknown. Any thread may call it, and it does not block.
      */
     default long storedIndex(String node) {
         return 0;

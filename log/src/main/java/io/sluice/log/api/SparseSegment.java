@@ -1,7 +1,8 @@
 package io.sluice.log.api;
 
 /**
- * A sealed segment and the amount of live data in it, as of the newest snapshot.
+ * A segment file to which nothing more is appended, and the amount of live data in it as of the newest snapshot. If
+ * little of a segment is live, the leader appends its live messages to the log again, so that the file can be reused.
  *
  * @param firstIndex the index of the segment's first entry
  * @param lastIndex the index of the segment's last entry

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 /** Completes the future of an append: with the entry's index once it is applied, or with the reason why it failed. */
 final class AppendClosure implements Closure {
     /**
-     * JRaft's message when it refuses an entry before logging it. JRaft uses the same error code for logged entries
-     * that may still commit. {@code AppendClosureTest} checks the distinction, and {@code ThreeNodesTest} checks the
-     * text.
+     * JRaft's message when it refuses an entry before appending it to the log. JRaft uses the same error code for
+     * appended entries that may still commit. {@code AppendClosureTest} checks the distinction, and
+     * {@code ThreeNodesTest} checks the text.
      */
     private static final String REFUSED = "Is not leader.";
 

@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pauses the apply thread briefly, for a backup. A pause times out, so a lost request to resume cannot stop a shard.
- * Safe for any thread.
+ * Briefly stops the thread that applies a log's entries to the state machine, so that {@link RaftBackup} can choose
+ * consistent end points in several logs. A pause times out, so a lost request to resume cannot stop a shard. Safe for
+ * any thread.
  */
 final class ApplyPause {
     private final long longestNs;
@@ -21,7 +22,7 @@ final class ApplyPause {
         paused = true;
     }
 
-    /** Ends the pause. Returns false if it has timed out, and an entry has passed since {@link #begin}. */
+    /** Ends the pause. Returns false if it has timed out and the apply thread has continued since {@link #begin}. */
     synchronized boolean end() {
         boolean wasPaused = paused;
         paused = false;

@@ -24,10 +24,11 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.commons.io.FileUtils;
 
 /**
- * Creates and reads the hard links that preserve one log's files during a backup. Safe for any thread.
+ * Preserves one log's snapshot and segment files for {@link RaftBackup} by creating hard links to them, and reads the
+ * files through those links. Safe for any thread.
  *
- * <p>The links' directory is next to the snapshots, so the store does not recycle a linked segment. A link is deleted
- * only while no read or repair uses it.
+ * <p>The links are in {@code snapshots/backup}. The segment store reuses no file that is linked below
+ * {@code snapshots}, so the content stays unchanged. A link is deleted only while no read or repair uses it.
  */
 final class BackupFiles {
     private static final String SEGMENTS = PinnedSegments.DIRECTORY + "/";
@@ -90,7 +91,7 @@ final class BackupFiles {
         return sizes;
     }
 
-    /** Links the state, and returns the segments that it refers to. */
+    /** Links the snapshot's state files, and returns the segments that the state refers to. */
     private List<LinkedSegment> linkSnapshot(Path snapshot) throws IOException {
         for (String file : SnapshotFiles.forceAll(snapshot.resolve(Snapshots.STATE_DIRECTORY))) {
             String name = Snapshots.STATE_DIRECTORY + "/" + file;

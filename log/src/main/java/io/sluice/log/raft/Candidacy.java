@@ -5,12 +5,14 @@ import com.google.protobuf.UnknownFieldSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a replica that has just started leaves an election to another one.
+ * Decides whether a replica that has just started should let another replica win an election. {@link ConsensusNode}
+ * consults it during the pre-vote, which is the trial round before a Raft election.
  *
  * <p>A replica <em>replays</em> until it has applied the entries that it had at its start, and those that its first
- * leader had committed. As a leader, it would keep its clients waiting for that long. Each voter says in its response
- * to a pre-vote whether it is an <em>alternative</em>: it does not replay, and its log is at least as new as the
- * candidate's. A replaying candidate yields to an alternative, and without one it stands at once.
+ * leader had committed. If it were elected, its clients would have to wait until the replay ends. Each voter says in
+ * its response to a pre-vote whether it is an <em>alternative</em>: it does not replay, and its log is at least as new
+ * as the candidate's. A replaying candidate drops its pre-votes for up to 4 s after an alternative has responded.
+ * Without an alternative, it is delayed only by {@link #PRE_VOTE_DELAY_MS}.
  *
  * <p><em>Invariant:</em> it only drops granted pre-votes, so it cannot make an election unsafe. Safe for any thread.
  */

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the members in a configuration entry. The encoding has four lists (peers, old peers, learners,
- * old learners) of names with {@code u16} lengths.
+ * Encodes and decodes a configuration entry, which is the log entry that lists the members of the Raft group. The
+ * encoding has four lists (peers, old peers, learners, old learners) of names with {@code u16} lengths.
  */
 final class ConfigurationCodec {
     private static final int MAX_BYTES = 64 * 1024;

@@ -26,8 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node, extended to follow {@link Candidacy} in elections, and to work around two of JRaft's defects. JRaft
- * keeps the node's lock while it fsyncs a vote, so most methods may block. Safe for any thread.
+ * One replica's Raft participant. It extends JRaft's implementation so that a replica which still replays its log
+ * avoids becoming the leader ({@link Candidacy}). It also works around two of JRaft's defects, which the methods that
+ * {@link #init} calls describe. JRaft keeps the replica's lock while it fsyncs a vote, so most methods may block. Safe
+ * for any thread.
  */
 final class ConsensusNode extends NodeImpl {
     private final AtomicLong appliedIndex = new AtomicLong();
@@ -131,7 +133,7 @@ final class ConsensusNode extends NodeImpl {
         writeLock.lock();
         try {
             startTimerOfLearner();
-            keepCopiesWithinTerm();
+            keepSnapshotTransfersWithinTerm();
             return true;
         } catch (ReflectiveOperationException e) {
             throw lacksField(e);
@@ -153,10 +155,10 @@ final class ConsensusNode extends NodeImpl {
     }
 
     /**
-     * Prevents JRaft from cancelling the copy of a snapshot within a term. After one late heartbeat, JRaft treats its
-     * leader as a new one and cancels the copy. A term has only one leader, so only a new term needs to cancel it.
+     * Prevents JRaft from cancelling a snapshot transfer within a term. After one late heartbeat, JRaft treats its
+     * leader as a new one and cancels the transfer. A term has only one leader, so only a new term needs to cancel it.
      */
-    private void keepCopiesWithinTerm() throws ReflectiveOperationException {
+    private void keepSnapshotTransfersWithinTerm() throws ReflectiveOperationException {
         Field field = field("snapshotExecutor");
         Object executor = field.get(this);
         AtomicLong term = new AtomicLong(-1);

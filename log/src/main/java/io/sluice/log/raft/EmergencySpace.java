@@ -12,9 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ballast file that occupies disk space, so that acks can still be written after another program has filled the disk.
+ * A ballast file of up to 16 MiB that occupies disk space. If another program fills the disk, the node shrinks the
+ * file, so that it can still write acks and consumers can drain their queues.
  *
- * <p>The space is freed in small pieces, because the other program takes whatever is free. The file's content has no
+ * <p>The space is freed in small pieces, because the other program takes whatever is free. The file grows again only
+ * while the <em>reserve</em> stays free, which is the configured minimum of free disk space. The file's content has no
  * meaning, and the file may be missing. Safe for any thread.
  */
 final class EmergencySpace {

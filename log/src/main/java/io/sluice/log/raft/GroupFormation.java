@@ -23,7 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides under which incarnation a replica takes part in its Raft group, when its directory is opened.
+ * Decides, when a log is opened, whether this node's replica is already a member of the Raft group, founds a new group
+ * with its peers, or must join an existing group. A replica that joins gets a new <em>incarnation</em>: a number that
+ * gives it a new identity in the group.
  *
  * <p>A replica that has lost its data must not vote as if it were new, because it could elect a leader that lacks a
  * confirmed entry. So a log is formed only while all its voters are present. Before any of them may vote, each records
@@ -129,8 +131,8 @@ final class GroupFormation {
     }
 
     /**
-     * Returns a new incarnation number. It is the current time in seconds, which makes it unique. It is also above
-     * every incarnation that the leader reports, so it is the newest even if a clock went back.
+     * Returns a new incarnation number. It is the number of seconds since {@link #EPOCH}, which makes it unique. It is
+     * raised above every incarnation that the leader reports, so it is the newest even if a clock went back.
      */
     private int newIncarnation(String nodeWithLog, Map<String, @Nullable Answer> answers) throws IOException {
         if (hadVote(answers) && !replace) {

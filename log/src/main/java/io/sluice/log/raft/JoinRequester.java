@@ -17,8 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the peers every second to admit this replica to its Raft group, until the leader reports that it has joined. A
- * member also asks while it has no leader, because a removed replica is not notified. Safe for any thread.
+ * Gets a new replica admitted to its Raft group. It sends a request to join to all other nodes every second, until the
+ * leader's {@link ReplicaAdmission} reports that the replica has joined.
+ *
+ * <p>A replica that is already a member sends the same request while it has no leader. Raft does not notify a replica
+ * of its removal, so the leader's refusal is how the replica detects it. Safe for any thread.
  */
 final class JoinRequester implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JoinRequester.class);
@@ -38,7 +41,7 @@ final class JoinRequester implements AutoCloseable {
     private long timer;
     private int asks;
     private volatile boolean joined;
-    /** Whether a leader has responded since the last line in the log. */
+    /** Whether a leader has responded since the last log message about the wait. */
     private boolean leaderResponded;
     /** The peers whose last response showed that they have no complete replica either. */
     private final Set<String> incomplete = new TreeSet<>();

@@ -10,11 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides on the leader whether a learner has caught up enough to become a voter. Safe for any thread.
+ * Decides on the leader whether a learner, which is a replica without a vote, has caught up enough to become a voter.
+ * {@link RaftMembership} asks before it promotes the learner. Safe for any thread.
  *
- * <p>JRaft's own check is too late and too weak. The learner must be removed before that check, which ends a running
- * copy of a snapshot. The check also accepts any replica within 1,000 entries of the end, which in a short log includes
- * an empty replica.
+ * <p>JRaft's own check is too late and too weak. It runs only after the learner has been removed to be added again as a
+ * voter, and removing the learner aborts its snapshot transfer. JRaft also accepts any replica within 1,000 entries of
+ * the end, which in a short log includes an empty replica.
  */
 final class LearnerProgress {
     /** The largest lag that is accepted. JRaft replicates this many entries while it changes the members. */
@@ -28,8 +29,8 @@ final class LearnerProgress {
     private final LongSupplier lastIndex;
     private final ToLongFunction<LogMember> storedIndex;
 
-    /** For each learner, the leader's last index at the first check. */
-    private final Map<LogMember, Long> dueIndexes = new ConcurrentHashMap<>();
+    /** For each learner, the index that it must reach: the leader's last index at the first check. */
+    private final Map<LogMember, Long> targetIndexes = new ConcurrentHashMap<>();
 
     private volatile long loggedNs = System.nanoTime() - LOG_EVERY_NS;
 
@@ -51,11 +52,11 @@ final class LearnerProgress {
      */
     boolean hasCaughtUp(LogMember learner) {
         long last = lastIndex.getAsLong();
-        long due = Math.min(last, dueIndexes.computeIfAbsent(learner, first -> last));
+        long target = Math.min(last, targetIndexes.computeIfAbsent(learner, first -> last));
         long stored = storedIndex.applyAsLong(learner);
-        boolean caughtUp = stored >= due && stored + 1 >= firstIndex.getAsLong() && stored + NEAR_ENTRIES >= last;
+        boolean caughtUp = stored >= target && stored + 1 >= firstIndex.getAsLong() && stored + NEAR_ENTRIES >= last;
         if (caughtUp) {
-            dueIndexes.remove(learner);
+            targetIndexes.remove(learner);
         } else if (System.nanoTime() - loggedNs >= LOG_EVERY_NS) {
             loggedNs = System.nanoTime();
             LOG.info(

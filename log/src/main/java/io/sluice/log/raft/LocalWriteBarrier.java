@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 /**
  * Delays the applying of an entry until this replica has written it to its own disk.
  *
- * <p>If the followers are faster than the leader, JRaft commits an entry before the leader's disk has it. But message
- * bodies are read from the local disk, and a snapshot links the local files. Safe for any thread.
+ * <p>If the followers are faster than the leader, JRaft commits an entry before the leader's disk has it. Applying it
+ * then would be too early, because deliveries read message bodies from the local disk, and a snapshot links the local
+ * files. Safe for any thread.
  */
 final class LocalWriteBarrier {
     private static final long RECHECK_MS = 100;
@@ -23,8 +24,9 @@ final class LocalWriteBarrier {
     }
 
     /**
-     * Returns once the entry is on disk. A closing log still writes its entries, which later ones may read as index
-     * pages. After a few seconds the wait ends anyway, so that a stalled disk cannot prevent the close.
+     * Blocks until the entry is on disk. It also waits while the log closes, because the state machine may read this
+     * entry back when it applies a later one. The wait ends 5 s after {@link #close} in any case, so that a stalled
+     * disk cannot prevent the close.
      */
     void await(long index) {
         if (lastIndex.getAsLong() >= index) {

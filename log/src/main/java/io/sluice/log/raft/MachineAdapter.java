@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Translates JRaft's state machine callbacks into calls of a {@link LogStateMachine}, and tracks the leader and the
- * applied index.
+ * Connects JRaft to a shard's {@link LogStateMachine}. It passes on committed entries, snapshots and changes of the
+ * leader, completes the future of each append once the entry is applied, and tracks the leader and the applied index.
  *
  * <p><em>Confined to:</em> the apply thread (JRaft's state machine thread). Any thread may call the getters.
  */

@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The query and the response that nodes exchange about the members of a log. Each is encoded as a version byte,
- * followed by its fields in order.
+ * The query and the response with which nodes form and join a log's Raft group. The query asks how far the peer's
+ * replica has progressed in joining (its {@link Stage}), and may ask the leader to admit the sender. Each message is
+ * encoded as a version byte, followed by its fields in order.
  */
 final class MemberMessage {
     private static final int VERSION = 1;

@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Serves and sends the queries about a log's members that nodes exchange to form and join a Raft group. It also
- * responds for logs that are not open yet. Safe for any thread.
+ * Serves and sends the queries ({@link MemberMessage}) with which nodes form and join Raft groups. A query for an open
+ * log goes to that log's {@link ReplicaAdmission}. For a log that is not open yet, this class responds with the stage
+ * that is recorded on disk. Safe for any thread.
  */
 final class MemberQueries {
     private static final long ASK_TIMEOUT_MS = 2_000;

@@ -14,9 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages a node's data directory and its disk space. It locks the directory, checks that hard links work, maintains
- * the {@link EmergencySpace}, and deletes surplus spare files. While less than the reserve is free, it makes every log
- * free its dead segments. Safe for any thread.
+ * Manages a node's data directory and its disk space. At the start, it locks the directory and checks that hard links
+ * work. Once a second, it refills the {@link EmergencySpace}, and deletes unneeded <em>spare files</em>, which are
+ * unused segment files that are kept for reuse.
+ *
+ * <p>While less than the configured reserve is free, it makes every log take snapshots, which free the segments without
+ * live messages ({@link Reclaimer}). Safe for any thread.
  */
 final class NodeDisk implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDisk.class);
@@ -88,6 +91,7 @@ final class NodeDisk implements Closeable {
         }
     }
 
+    /** Starts to manage the disk space of a log, until the log is closed. */
     void watch(RaftLog log, SegmentStore store) {
         spare.add(store.spares());
         logs.add(new Reclaimer(log, store));

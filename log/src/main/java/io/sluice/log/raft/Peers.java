@@ -18,8 +18,9 @@ import java.util.function.BiConsumer;
 /**
  * This node's id, and the configured Raft addresses of all nodes. It also converts members to JRaft's types.
  *
- * <p>JRaft's peer ids contain a node id and an incarnation number in place of a host and a port. Addresses may change,
- * and a replica that has lost its vote file or its entries rejoins under a new incarnation.
+ * <p>JRaft identifies a replica by a host and a port. Sluice puts the node id into the host, so that addresses may
+ * change. Into the port it puts the replica's <em>incarnation</em>, a number that increases when a replica rejoins
+ * after losing its data, so that JRaft treats it as a new member.
  */
 record Peers(String nodeId, Map<String, SocketAddress> addresses) {
     static Peers of(LogNodeOptions options) {

@@ -16,10 +16,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments that a captured state refers to. They are linked into the snapshot's directory, and its manifest lists
- * the range of valid entries in each.
+ * The segment files that belong to one snapshot. The snapshot's state does not contain message bodies, but refers to
+ * the log entries that do. So the segments with those entries are hard-linked into the snapshot's directory, and a
+ * manifest lists the range of valid entries in each.
  *
- * <p>The manifest has a line for each file: first index, last index, live bytes, generation (hexadecimal).
+ * <p>The manifest has a line for each file: first index, last index, live bytes, and generation (hexadecimal). The
+ * generation is a random number that identifies the segment on every replica.
  */
 final class PinnedSegments {
     static final String DIRECTORY = "segments";

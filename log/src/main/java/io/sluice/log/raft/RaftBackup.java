@@ -9,7 +9,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Implements {@link LogBackup} for a {@link RaftLog}. */
+/**
+ * Takes a backup of one Raft log on its leader, in the steps that {@link LogBackup} describes.
+ *
+ * <p>{@link #pause} stops the applying of entries, and fixes the last entry of the backup. While all logs are paused,
+ * none of them confirms anything, so their backups are consistent with each other. {@link #linkFiles} then commits an
+ * empty entry to verify that this replica still leads, and hard-links the snapshot and the segments
+ * ({@link BackupFiles}).
+ */
 final class RaftBackup implements LogBackup {
     private static final long SNAPSHOT_WAIT_S = 10;
     private static final long COMMIT_WAIT_S = 10;
@@ -19,9 +26,10 @@ final class RaftBackup implements LogBackup {
     private final Node node;
     private final MachineAdapter machine;
     private final BackupFiles files;
-    private volatile Cut cut = new Cut(0, 0, 0);
+    private volatile EndPoint endPoint = new EndPoint(0, 0, 0);
 
-    private record Cut(long term, long snapshotIndex, long lastIndex) {}
+    /** The leader's term, the newest snapshot and the last committed entry at the time of the pause. */
+    private record EndPoint(long term, long snapshotIndex, long lastIndex) {}
 
     RaftBackup(String cluster, RaftLog log, Node node, MachineAdapter machine, BackupFiles files) {
         this.cluster = cluster;
@@ -33,8 +41,8 @@ final class RaftBackup implements LogBackup {
 
     @Override
     public CompletionStage<Void> prepare() {
-        // An older snapshot will do where the disk is full or slow.
-        return commitNothing()
+        // A snapshot that fails or takes too long is ignored: the backup then uses the previous snapshot.
+        return commitEmptyEntry()
                 .thenCompose(index -> log.snapshot()
                         .toCompletableFuture()
                         .copy()
@@ -42,7 +50,7 @@ final class RaftBackup implements LogBackup {
                         .exceptionally(notTaken -> null));
     }
 
-    private CompletableFuture<Long> commitNothing() {
+    private CompletableFuture<Long> commitEmptyEntry() {
         return log.append(ByteBuffer.allocate(0)).toCompletableFuture();
     }
 
@@ -54,7 +62,7 @@ final class RaftBackup implements LogBackup {
         }
         long snapshotIndex = log.status().snapshotIndex();
         machine.pause().begin();
-        cut = new Cut(term, snapshotIndex, node.getLastCommittedIndex());
+        endPoint = new EndPoint(term, snapshotIndex, node.getLastCommittedIndex());
     }
 
     @Override
@@ -65,11 +73,11 @@ final class RaftBackup implements LogBackup {
     }
 
     @Override
-    public Image keep() throws IOException {
-        Cut at = cut;
+    public Image linkFiles() throws IOException {
+        EndPoint at = endPoint;
         // A commit in the same term proves that no other leader confirmed anything before the pause ended.
         try {
-            commitNothing().orTimeout(COMMIT_WAIT_S, TimeUnit.SECONDS).join();
+            commitEmptyEntry().orTimeout(COMMIT_WAIT_S, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             throw new IOException("the leader reaches no majority", e);
         }

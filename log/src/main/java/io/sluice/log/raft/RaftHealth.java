@@ -15,7 +15,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link LogHealth} for a {@link RaftLogNode}. */
+/**
+ * Connects a node's health check to its Raft logs, as {@link LogHealth} describes. It reports how long the oldest disk
+ * operation and the oldest call of a state machine have been running, and mutes replicas. It also exchanges health
+ * reports ({@link Vitals}) with other nodes over the Raft port.
+ */
 final class RaftHealth implements LogHealth {
     private static final Logger LOG = LoggerFactory.getLogger(RaftHealth.class);
 
@@ -33,6 +37,7 @@ final class RaftHealth implements LogHealth {
         this.peers = peers;
     }
 
+    /** Returns the tracker in which all logs record their running calls of a state machine. */
     RunningCalls applying() {
         return applying;
     }

@@ -20,13 +20,16 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link ReplicatedLog} on one JRaft node. */
+/**
+ * This node's replica of one shard's Raft log, which {@link RaftLogNode} creates. It passes appends to JRaft, reads
+ * entries from the {@link SegmentStore}, and reports the leader and the log's statistics. Safe for any thread.
+ */
 final class RaftLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    /** A replica that has not responded for this long is unavailable, and must not delay the release of disk space. */
+    /** A replica that has not responded for this long counts as unavailable, so snapshots do not wait for it. */
     private static final long SILENT_MS = 3_000;
 
     private final String name;
@@ -154,6 +157,7 @@ final class RaftLog implements ReplicatedLog {
         return Math.max(node.knownAppliedIndex(), machine.appliedIndex());
     }
 
+    /** Sets whether this replica must send no entries, heartbeats or requests for votes. */
     void mute(boolean muted) {
         options().mute(muted);
     }

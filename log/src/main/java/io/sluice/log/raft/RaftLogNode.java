@@ -53,8 +53,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link LogNode} on JRaft, with one RPC server, and one Raft group for each log. Safe for any thread, but
- * methods may block, so event loops must not call them.
+ * Runs all Raft logs of one node, on the JRaft library. It owns what the logs share: the Raft port, the data directory,
+ * the threads and the rate limits of snapshots. Opening a log assembles a {@link RaftLog}, which is one Raft group.
+ *
+ * <p>Safe for any thread, but methods may block, so event loops must not call them.
  */
 public final class RaftLogNode implements LogNode {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogNode.class);

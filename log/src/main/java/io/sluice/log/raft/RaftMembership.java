@@ -24,11 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link LogMembership} on one JRaft node.
+ * Adds, promotes and removes the replicas of one Raft group, and transfers its leadership. It runs on the leader, and
+ * queues the changes, because JRaft runs one change at a time and refuses others.
  *
- * <p>JRaft runs one change at a time and refuses others. A change goes through a joint configuration, so the old and
- * the new majority cannot decide independently. Only a learner that has caught up becomes a voter
- * ({@link LearnerProgress}).
+ * <p>A change goes through Raft's joint configuration, in which both the old and the new voters must form a majority,
+ * so the two sets cannot decide independently. A learner, which is a replica without a vote, becomes a voter only once
+ * it has caught up ({@link LearnerProgress}).
  */
 final class RaftMembership implements LogMembership {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMembership.class);

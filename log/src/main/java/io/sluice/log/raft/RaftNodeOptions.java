@@ -13,9 +13,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's node options, extended to link a replica with its RPC client. JRaft creates that client through a static
- * factory that receives only these options. So they carry the transport to the client, and the followers' progress
- * back.
+ * JRaft's options for one replica, extended to share state between the replica and its RPC client. JRaft creates that
+ * client through a static factory that receives only these options. So the client reads from them the transport, and
+ * whether the replica is <em>muted</em> and must send nothing. In return, the client stores in them the means to read
+ * the followers' progress.
  */
 final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
     private final RpcTransport transport;
@@ -59,7 +60,10 @@ final class RaftNodeOptions extends NodeOptions implements RpcTransport.Holder {
         return storedIndexes.applyAsLong(replica);
     }
 
-    /** Returns when the last request was sent that the replica has responded to, or else when this one was elected. */
+    /**
+     * Returns when this leader sent the last request to which a follower has responded. If the follower has not
+     * responded yet, returns when this replica was elected.
+     */
     long lastRespondedMs(PeerId replica) {
         ReplicatorGroup group = replicators;
         return group == null ? 0 : group.getLastRpcSendTimestamp(replica);

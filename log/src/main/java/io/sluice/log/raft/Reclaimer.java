@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees one replica's dead segments while its node is short of disk space, whether the replica leads or follows.
+ * Frees one replica's disk space while its node is short of it, whether the replica leads or follows. It starts a new
+ * segment and takes snapshots, because only a snapshot frees the <em>dead</em> segments, which contain no live message.
  *
  * <p>That takes two snapshots: one finds the dead segments, and the next moves the log's start past them. Without new
  * entries, the second writes nothing, and no third follows. <em>Confined to:</em> the thread of {@link NodeDisk}.
@@ -34,6 +35,7 @@ final class Reclaimer {
         return log.isClosed();
     }
 
+    /** Starts a snapshot if the disk is short of space, no snapshot of this class runs, and the pause has passed. */
     void step(boolean isShort) {
         long beganNs = System.nanoTime();
         if (!isShort || working || beganNs - dueNs < 0) {

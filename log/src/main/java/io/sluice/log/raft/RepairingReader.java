@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs reads of one log. If a read finds a damaged record, this class repairs it from the other replicas and repeats
- * the read.
+ * Runs reads of one log's segment files. If a read finds a damaged record, this class repairs it with a copy from
+ * another replica, and retries the read.
  *
- * <p>If the repair fails, the {@link DamagedLogException} is rethrown. A single node throws at once, and a cluster's
- * node first asks the others for some time. Safe for any thread, but it blocks, so event loops must not call it.
- * Repairs run one at a time.
+ * <p>If the repair fails, the {@link DamagedLogException} is rethrown. A node without peers throws at once. If no other
+ * node supplies the entry, a cluster's node asks up to 20 times, half a second apart. Safe for any thread, but it
+ * blocks, so event loops must not call it. Repairs run one at a time.
  */
 final class RepairingReader {
     private static final Logger LOG = LoggerFactory.getLogger(RepairingReader.class);
@@ -60,12 +60,12 @@ final class RepairingReader {
         LogRecord read() throws IOException;
     }
 
-    /** Runs a read of an open store, or its adoption of a snapshot's segments. */
+    /** Runs an operation that reads the segments of an open store, or the segments that a snapshot adds to it. */
     <T> T reading(SegmentStore store, Reading<T> reading) throws IOException {
         return reading(reading, damage -> store.repair(damage, this::fetch));
     }
 
-    /** Tries to repair a damaged record, and returns whether the read should be repeated. */
+    /** Tries to repair a damaged record, and returns whether the read should be retried. */
     private interface Repair {
         boolean run(DamagedLogException damage) throws IOException;
     }

@@ -17,12 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits replicas to a Raft group, on the leader. Each query of a joining replica triggers the next step, which is
- * derived from the current members. So a new leader continues where the previous one stopped, without stored state.
+ * Admits replicas to a Raft group, on the leader. A joining replica sends a query every second ({@link JoinRequester}).
+ * Each query starts the next change of the members, which is derived from the current members. So a new leader
+ * continues where the previous one stopped, without stored state.
  *
- * <p>A replica joins as a learner. Once it has caught up, it becomes a voter in place of its old incarnation. A node is
- * admitted only if it is a member under an older incarnation, or is {@linkplain RaftMembership#expect expected}. Safe
- * for any thread.
+ * <p>A replica is first added as a learner, which has no vote. Once it has caught up, it is promoted to a voter, unless
+ * its node is meant to stay a learner. A replica that has lost its data rejoins under a higher <em>incarnation</em>
+ * number, and replaces its old incarnation. A node is admitted only if it is already a member, under this or an older
+ * incarnation, or is {@linkplain RaftMembership#expect expected}. Safe for any thread.
  */
 final class ReplicaAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAdmission.class);

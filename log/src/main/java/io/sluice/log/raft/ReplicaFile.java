@@ -7,11 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The file {@code replica} in a log's directory. It records the replica's incarnation, its stage of joining the group,
- * and whether it has ever stored entries. With it, a start can detect that the replica has lost data.
+ * The file {@code replica} in a log's directory, with which a starting node detects that its replica has lost data. It
+ * records the replica's stage of joining the Raft group, and whether it has ever stored entries. It also records the
+ * <em>incarnation</em>, a number that distinguishes this replica from earlier ones on the same node.
  *
- * <p><em>Invariant:</em> the vote file is on disk before this file allows the replica to vote. So a voter's directory
- * without a vote file has lost it.
+ * <p><em>Invariant:</em> the file {@code vote}, with Raft's term and vote, is on disk before this file allows the
+ * replica to vote. So a voter's directory without a vote file has lost it.
  */
 final class ReplicaFile {
     static final int FIRST_INCARNATION = 1;

@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Implements {@link LogSeed} by writing the same entries into the segment store of each replica.
+ * Creates a new Raft log with initial entries while no node runs, by writing the same entries into the directory of
+ * each replica.
  *
  * <p>All entries have term 1, in which no leader is ever elected. The first entry names the members, because JRaft uses
  * the initial configuration in its options only for an empty log.

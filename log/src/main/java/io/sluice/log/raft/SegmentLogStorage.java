@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements JRaft's log storage as an index range of a {@link SegmentStore}. Truncating the prefix only moves the
- * range. The entries stay on disk until nothing pins them.
+ * Stores JRaft's log entries in a {@link SegmentStore}. JRaft sees only the range of indexes that Raft still needs.
+ * When JRaft truncates old entries after a snapshot, only the start of that range moves. The entries stay on disk as
+ * long as the state machine refers to their messages.
  *
  * <p>Any failure ends the node: after a failed write or fsync the content of the disk is unknown, and an entry that
  * cannot be read cannot be applied. <em>Confined to:</em> JRaft's log thread for changes. Any thread may read.
@@ -34,8 +35,11 @@ final class SegmentLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLogStorage.class);
     private static final ByteBuffer NO_BODY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    /** An append that starts a segment also fsyncs the previous segment's seal, the new header, and the directory. */
-    private static final int FORCES_AT_A_START = 4;
+    /**
+     * The fsyncs of an append that starts a segment: of the previous segment, the new header, the directory and the
+     * entries. The duration of such an append is divided by this number, so that it is comparable with the others.
+     */
+    private static final int FSYNCS_AT_SEGMENT_START = 4;
 
     private final SegmentStore store;
     private final RepairingReader repairs;
@@ -172,7 +176,7 @@ final class SegmentLogStorage implements LogStorage {
         });
         long tookNs = System.nanoTime() - startNs;
         appends.record(tookNs);
-        long countedNs = store.nextSequence() == sequence ? tookNs : tookNs / FORCES_AT_A_START;
+        long countedNs = store.nextSequence() == sequence ? tookNs : tookNs / FSYNCS_AT_SEGMENT_START;
         writingNs.addAndGet(countedNs);
         listener.written(countedNs, bytes);
         return appended ? records.size() : 0;

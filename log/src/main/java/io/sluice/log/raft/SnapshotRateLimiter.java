@@ -8,11 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A token bucket that limits the bytes per second with which snapshots are sent, received or written.
+ * A token bucket that limits the bytes per second with which snapshots are sent, received or written, or with which a
+ * backup is read. A node has one bucket for each of these uses.
  *
- * <p>A sender must not wait, because its thread also serves other requests. It is granted smaller parts instead, with a
- * burst of one second's worth. A receiver or writer waits, so that its parts stay large at low rates. Its burst is a
- * tenth of a second's worth.
+ * <p>The leader that sends a snapshot must not wait, because its thread also serves other requests. It is granted fewer
+ * bytes than it asked for instead, with a burst of one second's worth. All other users wait, so that their reads and
+ * writes stay large at low rates. Their burst is a tenth of a second's worth.
  *
  * <p>Safe for any thread. No thread waits while it has the lock.
  */
@@ -48,7 +49,7 @@ final class SnapshotRateLimiter implements SnapshotThrottle, WriteThrottle {
         atNs = nowNs;
     }
 
-    /** Takes the bytes now; returns how long to wait before using them. */
+    /** Takes tokens for the bytes now, and returns the nanoseconds that the caller must wait before it uses them. */
     synchronized long takeNs(long bytes) {
         refill((double) bytesPerSecond / WAITER_BURSTS_PER_SECOND);
         allowed -= bytes;

@@ -8,10 +8,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Serves the file reads of replicas that copy a snapshot, and lets the store wait until the running reads have ended.
+ * Serves, on the leader, the file reads of followers that download a snapshot. It also lets the segment store wait
+ * until the running reads have ended.
  *
- * <p>When JRaft abandons a copy, it deletes an old snapshot without waiting for a running read. That read must not see
- * the new content of a recycled file. Safe for any thread.
+ * <p>When JRaft abandons a transfer, it deletes an old snapshot without waiting for a running read. The store could
+ * then reuse a segment file of that snapshot, and the read would return the file's new content. Safe for any thread.
  */
 final class SnapshotReads extends GetFileRequestProcessor {
     private final ReentrantReadWriteLock reads = new ReentrantReadWriteLock();

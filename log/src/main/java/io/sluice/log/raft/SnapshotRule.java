@@ -6,23 +6,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when a log's next snapshot is due: after a number of log bytes, or when a replay would take too long. It
- * postpones the snapshot while a follower still needs entries that the snapshot would truncate.
+ * Decides when a log's next snapshot is due. {@link Snapshots} reports each applied entry to it. A snapshot is normally
+ * due after {@code log.snapshotLogBytes} of uncompressed entries. Three rules change that.
  *
- * <p>A start replays the entries after the newest snapshot. Small entries and expensive commands make that replay long
- * before the byte limit is reached, so the number of entries and their apply time have limits too. These limits double
- * while the active segment is not nearly full. They apply only once the entries have taken ten times as long to apply
- * as the newest snapshot took to write, so that a large state is not written too often.
+ * <p><b>Earlier, to keep restarts short.</b> A start replays the entries after the newest snapshot. Small entries and
+ * expensive commands make that replay long before the byte limit is reached, so the number of entries and their apply
+ * time have limits too. These limits double while the segment that is being written is not nearly full. They apply only
+ * once the entries have taken ten times as long to apply as the newest snapshot took to write, so that a large state is
+ * not written too often.
  *
- * <p>JRaft retains the entries after the second newest snapshot. The next snapshot would therefore set back a follower
- * that reads entries at or below the newest snapshot, or is receiving that snapshot. Such a follower might never catch
- * up. So the snapshot waits until the follower is past the newest one, or until {@code log.catchUpLogBytes} have been
- * appended since. A copy that is overtaken nevertheless keeps the segments that it has received.
+ * <p><b>Later, for a lagging follower.</b> JRaft retains only the entries after the second newest snapshot. So the next
+ * snapshot would truncate the entries of a follower that has not passed the newest snapshot, or is still receiving it.
+ * That follower would have to start again, and might never catch up. The snapshot therefore waits until the follower is
+ * past the newest one, or until {@code log.catchUpLogBytes} have been appended since. If the wait ends too early, the
+ * follower still keeps the segments that it has received.
  *
- * <p>The rule counts uncompressed bytes, because the machine applies those. A snapshot seals the active segment, whose
- * rest stays unused. Compressed entries fill few segments between two snapshots, so that rest would be a large share of
- * the disk. After such entries, the snapshot waits until the segment is nearly full, for at most half the ordinary
- * distance.
+ * <p><b>Later, to fill a segment.</b> A snapshot ends the segment that is being written, and the rest of that file
+ * stays unused. Compressed entries fill few segments between two snapshots, so that rest would be a large share of the
+ * disk. After such entries, the snapshot waits until the segment is nearly full, for at most half of
+ * {@code log.snapshotLogBytes} more.
  *
  * <p>Safe for any thread.
  */
@@ -32,12 +34,15 @@ final class SnapshotRule {
 
     private static final int APPLY_PER_WRITE = 10;
 
-    /** Below both of these, a snapshot at a stop is not worth the rest of the segment that it seals. */
+    /**
+     * With fewer entries than this, and fewer bytes than the next limit, a stopping node takes no snapshot. The replay
+     * is short, and the snapshot would waste the rest of a segment.
+     */
     static final int MIN_STOP_ENTRIES = 100;
 
     private static final int MIN_STOP_BYTES = 4 << 20;
 
-    /** A postponed snapshot is reconsidered this many times within the ordinary distance. */
+    /** A postponed snapshot is reconsidered this many times within {@code log.snapshotLogBytes}. */
     private static final int PARTS = 8;
 
     private final long snapshotLogBytes;

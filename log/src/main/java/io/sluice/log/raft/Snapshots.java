@@ -29,17 +29,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes and restores a log's snapshots, one at a time, and marks the segments that the state no longer refers to as
- * dead.
+ * Takes and restores a log's snapshots, one at a time, and so frees the log's disk space. Message bodies stay in the
+ * log's segment files, and the state refers to their entries. At each snapshot, this class marks the segments that the
+ * state no longer refers to as <em>dead</em>, so that the store can release them for reuse. It also lists the
+ * <em>sparse</em> segments, whose few live messages the leader should append again.
  *
  * <p><b>Why releasing a segment is safe at any crash.</b> The apply thread determines the dead segments at exactly the
  * index N that the snapshot captures, among the segments that end at or below N. They are marked dead only when
  * snapshot N is on disk under its final name. After a crash, the state is rebuilt from N or a newer snapshot, and from
  * the entries above N. The state at N refers to nothing in those segments. An entry above N can refer only to itself,
- * or to entries that the state refers to. So no later state refers to those segments either. A replay needs none of
- * their entries: the store releases a segment only below the durable start of the Raft range. JRaft moves that start
- * after the snapshot is saved, and only up to the previous snapshot. The same is true right after a restore of N.
- * {@link #restore} explains why more segments are dead then.
+ * or to entries that the state refers to. So no later state refers to those segments either.
+ *
+ * <p>A replay needs none of their entries: the store releases a segment only below the durable start of the <em>Raft
+ * range</em>, the entries that Raft still needs. JRaft moves that start after the snapshot is saved, and only up to the
+ * previous snapshot. The same is true right after a restore of N. {@link #restore} explains why more segments are dead
+ * then.
  *
  * <p><em>Confined to:</em> the apply thread for {@link #save}, {@link #applied} and {@link #restore}. Any thread may
  * call the other methods.
@@ -48,7 +52,10 @@ final class Snapshots implements AutoCloseable {
     static final String STATE_DIRECTORY = "state";
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-    /** Relocation processes plain bytes, so emptying a segment of very compressible messages is not worth its cost. */
+    /**
+     * The lowest ratio of stored to uncompressed size with which live messages are counted. Appending messages again
+     * costs their uncompressed size, so emptying a segment of very compressible messages is not worth it.
+     */
     private static final double MIN_STORED_SHARE = 1.0 / 16;
 
     private final String log;
@@ -305,11 +312,12 @@ final class Snapshots implements AutoCloseable {
     }
 
     /**
-     * Returns the live bytes that are compared with the size of the segment's file; 0 only if nothing is live.
+     * Returns the live bytes that are compared with the size of the segment's file, to decide whether the segment is
+     * sparse. The result is 0 only if nothing is live.
      *
-     * <p>Compressed messages count with their stored size, but as a share of the bytes that were written to the file.
-     * A snapshot seals a segment early, and compressed copies may fill only a small part of it. They would otherwise be
-     * relocated again after each snapshot.
+     * <p>Compressed messages count with their stored size, which is scaled up as if the whole file had been written. A
+     * snapshot ends a segment early, so compressed messages that were just appended again may fill only a small part of
+     * it. Without the scaling, that segment would be sparse again after each snapshot.
      */
     static long liveBytes(LivePins pins, SegmentInfo segment) {
         long plainBytes = pins.liveBytes(segment.firstIndex(), segment.lastIndex());

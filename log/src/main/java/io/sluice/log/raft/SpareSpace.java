@@ -10,8 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the disk space of all logs' spare files. Surplus files are freed in small steps, but files are deleted at once
- * when the disk is short of space (ADR 0221). Safe for any thread.
+ * Frees the disk space of all logs' <em>spare files</em>, which are unused segment files that are kept for reuse.
+ * {@link NodeDisk} calls it periodically.
+ *
+ * <p>Files that have not been needed for a while are truncated in small steps, so that fsyncs are not delayed. When the
+ * free space comes close to the configured reserve, whole files are deleted at once (ADR 0221). Safe for any thread.
  */
 final class SpareSpace {
     /** The file system can free and discard this many bytes without delaying the logs' fsyncs. */
@@ -67,7 +70,7 @@ final class SpareSpace {
         return inAnyLog(log -> log.deleteOne(evenTheLast));
     }
 
-    /** Frees one step of surplus; returns whether there was any. */
+    /** Frees up to {@link #STEP_BYTES} of a spare file that is no longer needed. Returns whether there was one. */
     boolean shrink() {
         return inAnyLog(log -> log.shrink(STEP_BYTES));
     }

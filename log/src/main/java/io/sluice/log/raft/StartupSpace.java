@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Frees space so that a node can start on a full disk. A node writes some small files before its logs are open, and
- * only open logs delete their spare files.
+ * Frees space so that a node can start on a full disk. It deletes unused segment files, or shrinks the ballast file of
+ * {@link EmergencySpace}. Open logs do the same themselves, but a node must write some small files before its logs are
+ * open.
  */
 public final class StartupSpace {
     /** Limits the freed space. Some file systems report it late, and a start must not use up the emergency space. */

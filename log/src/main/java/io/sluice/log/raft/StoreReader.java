@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link LogReader} on a segment store, and repairs the damaged entries that it reads. */
+/**
+ * Reads log entries from a segment store for the state machine and for deliveries. If an entry on disk is damaged, it
+ * is repaired from another replica first.
+ */
 record StoreReader(SegmentStore store, RepairingReader repairs) implements LogReader {
     @Override
     public @Nullable ByteBuffer cached(long index) {

@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's snapshot storage, extended to throttle the snapshots that it receives, and to resume an interrupted copy
- * where that is safe.
+ * JRaft's snapshot storage, extended for a follower that downloads the leader's snapshot. JRaft calls such a download a
+ * <em>copy</em>. This class throttles the copy, and resumes an interrupted one where that is safe.
  *
  * <p>An interrupted copy stays in the temporary directory. Its files are not sent again if their checksums match those
- * in the leader's snapshot. Only segments have checksums. After a power failure, a file that the directory's table
- * lists may be missing. The whole directory is then deleted.
+ * in the leader's snapshot. Only segments have checksums. After a power failure, a file that JRaft has listed as copied
+ * may be missing. The whole directory is then deleted at the start.
  */
 final class ThrottledSnapshotStorage extends LocalSnapshotStorage {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottledSnapshotStorage.class);

@@ -17,8 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 /**
- * Fetches the files of one copy of a snapshot, and stops each segment's transfer at its seal. The leader is not
- * involved, so it may run any release. JRaft's copier calls only the two overridden methods. Safe for any thread.
+ * Downloads the files of a snapshot from the leader, and skips the unused end of each segment file. Segment files have
+ * a fixed size, but their data ends with a record called the <em>seal</em>. Once the seal has arrived, this class
+ * reports the end of the file to JRaft.
+ *
+ * <p>Only the follower takes part in this, so the leader may run any release. JRaft's copier calls only the two
+ * overridden methods. Safe for any thread.
  */
 final class TrimmingClient extends DefaultRaftClientService {
     private final RaftClientService leaders;

@@ -27,7 +27,11 @@ import java.util.List;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link OfflineLog} on a segment store in a scratch directory. */
+/**
+ * A working copy of a log in a scratch directory, for a restore or a disaster recovery while no node runs. It is opened
+ * from a backup or from a stopped replica. The caller replays it into a state machine, and then writes new replicas
+ * that start with a snapshot of that state.
+ */
 public final class WorkingLog implements OfflineLog {
     /**
      * Is added to the term of new replicas. Former members may have run further elections, and their terms must stay
@@ -53,7 +57,7 @@ public final class WorkingLog implements OfflineLog {
         this.lastTerm = lastTerm;
     }
 
-    /** See {@code LogNodes.openImage}. */
+    /** Opens a scratch directory that contains the files of a backup. The files are modified. */
     public static OfflineLog ofImage(Path directory, long snapshotIndex, long lastIndex, long term) throws IOException {
         Path segments = directory.resolve(PinnedSegments.DIRECTORY);
         for (String name : FileLayer.disk().list(segments)) {
@@ -62,7 +66,7 @@ public final class WorkingLog implements OfflineLog {
         return new WorkingLog(openStore(directory), directory, snapshotIndex, lastIndex, term);
     }
 
-    /** See {@code LogNodes.copyReplica}. */
+    /** Copies a stopped replica into an empty scratch directory. All its entries are treated as committed. */
     public static OfflineLog ofReplica(Path replica, Path scratch) throws IOException {
         Path segments = replica.resolve(PinnedSegments.DIRECTORY);
         FileUtils.copyDirectory(

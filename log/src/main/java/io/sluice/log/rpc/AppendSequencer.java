@@ -14,14 +14,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the append requests of each peer and Raft group on one thread, in the order of their arrival, across
- * connections. It refuses requests while the replica has too many unapplied entries. Safe for any thread.
+ * Keeps the AppendEntries requests that a follower receives in order. {@link VertxRpcServer} passes them to this class,
+ * which serves those of each sending node and Raft group on one thread, in the order of their arrival, even across
+ * connections. It refuses entries while the follower has too many that it has not applied ({@link UnappliedEntries}).
+ * Safe for any thread.
  *
- * <p>JRaft's own ordering also orders the responses, by sequence numbers that it discards when a connection closes. If
- * a slow disk delays a response beyond that close, the responses on the next connection are blocked for minutes. The
- * leader reorders responses itself, so this class does not.
+ * <p>This class replaces JRaft's own ordering. JRaft also orders the responses, by sequence numbers that it discards
+ * when a connection closes. If a slow disk delays a response beyond that close, the responses on the next connection
+ * are blocked for minutes. This class leaves the responses unordered, because the leader sorts them itself.
  */
 final class AppendSequencer implements AutoCloseable {
+    /** The most queues, each of which has a thread. Requests that would need a further queue are served unordered. */
     private static final int MAX_COUNT = 4_096;
     private static final int MAX_QUEUED = 10_000;
     private static final int IDLE_S = 60;
@@ -34,9 +37,11 @@ final class AppendSequencer implements AutoCloseable {
     private record PeerQueue(ExecutorService thread, UnappliedEntries unapplied) {}
 
     /**
-     * Queues a request, and later runs either {@code serve} or, if the replica is too far behind, {@code busy}.
+     * Queues a request, and later runs either {@code serve} or, if the follower has too many unapplied entries,
+     * {@code busy}.
      *
-     * @param otherwise serves the request if its group is not open on this node; JRaft then refuses it
+     * @param otherwise runs {@code serve} if the request's group is not open on this node, in which case JRaft refuses
+     *     the request, or if there are too many queues
      */
     void run(AppendEntriesRequest request, Executor otherwise, Runnable serve, Runnable busy) {
         Pair pair = new Pair(request.getGroupId(), request.getServerId());
@@ -59,15 +64,15 @@ final class AppendSequencer implements AutoCloseable {
         return new PeerQueue(thread(), unappliedByGroup.computeIfAbsent(pair.group(), none -> new UnappliedEntries()));
     }
 
-    /** Returns whether requests of this peer for this group have been served. */
+    /** Returns whether a queue exists for the request's sending node and Raft group. */
     boolean serves(AppendEntriesRequest request) {
         return queues.containsKey(new Pair(request.getGroupId(), request.getServerId()));
     }
 
     /**
-     * Restarts the replica's election timer, because the connection on which its leader sent this request has closed,
-     * as when the leader's process ends. The timer then fires just after the leader's lease expires. Otherwise it could
-     * fire a whole period later.
+     * Handles the close of the connection on which this heartbeat arrived, as when the leader's process ends. If the
+     * heartbeat came from the current leader, the follower's election timer is restarted. The timer then fires just
+     * after the leader's lease expires. Otherwise it could fire a whole election timeout later.
      */
     void closed(AppendEntriesRequest request) {
         PeerQueue queue = queues.get(new Pair(request.getGroupId(), request.getServerId()));

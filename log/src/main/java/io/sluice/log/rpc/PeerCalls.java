@@ -15,9 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and serves Sluice's own queries and one-way notices between nodes, over Raft's transport. A message has one
- * byte with the length of the sender's id, then the id, and then the payload. As for Raft's messages, a sender whose id
- * differs from that in its certificate is refused. Safe for any thread. Responses are created on the given executor.
+ * Sends and serves Sluice's own messages between nodes over the Raft port. A <em>query</em> gets a response, and is
+ * used to form and join Raft groups. A <em>notice</em> is one-way, and carries a node's health report.
+ *
+ * <p>A message has one byte with the length of the sending node's id, then the id, and then the payload. As for Raft's
+ * messages, a node whose id differs from that in its certificate is refused. Safe for any thread. Responses to queries
+ * are created on the given executor.
  */
 public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable {
     static final String MESSAGE = BytesValue.class.getName();
@@ -52,17 +55,19 @@ public final class PeerCalls implements RpcProcessor<BytesValue>, AutoCloseable 
         return call(node, question, timeoutMs, executor);
     }
 
-    /** Sends a notice, which may get lost. A node before format 4 logs a warning for it. */
+    /**
+     * Sends a notice, which may get lost. A node whose release is older than format version 4 logs a warning for it.
+     */
     public void tell(String node, ByteString notice) {
         var unused = call(node, NOTICE.concat(notice), NOTICE_TIMEOUT_MS, Runnable::run);
     }
 
-    /** @param listener gets the sender and the notice, on the event loop */
+    /** Sets the listener that receives each notice with the id of the sending node, on the event loop. */
     public void onNotice(BiConsumer<String, ByteString> listener) {
         notices = listener;
     }
 
-    /** @param listener gets the sender of notices when their connection closes, on the event loop */
+    /** Sets the listener that receives a node's id, on the event loop, when the connection of its notices closes. */
     public void onDisconnect(Consumer<String> listener) {
         disconnects = listener;
     }

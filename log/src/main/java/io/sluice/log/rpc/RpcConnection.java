@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An outgoing connection to a peer, which matches responses to the pending requests and times them out. Any thread may
- * call {@link #send} and {@link #close}.
+ * An outgoing connection to another node's Raft port, which {@link VertxRpcClient} opens. It matches responses to the
+ * pending requests, and fails a request after its timeout. Any thread may call {@link #send} and {@link #close}.
  */
 final class RpcConnection {
     private static final Logger LOG = LoggerFactory.getLogger(RpcConnection.class);
@@ -71,7 +71,8 @@ final class RpcConnection {
             finish(id, null, new RemotingException("connection closed"));
             return;
         }
-        // A peer that shuts down may close the socket before it has a close handler, which is never called then.
+        // A peer that shuts down may close the socket before the close handler is set. The handler is then never
+        // called, so a failed write must fail the pending requests too.
         write(new RpcFrame(transport.clusterId(), id, false, request)).addListener(written -> {
             if (!written.isSuccess()) {
                 close();
@@ -80,7 +81,10 @@ final class RpcConnection {
         });
     }
 
-    /** Returns the last entry that the peer has acknowledged. Heartbeats count, so it is known in an idle log too. */
+    /**
+     * Returns the index of the last log entry that the peer has acknowledged on this connection. The response to a
+     * heartbeat also acknowledges entries, so the index is known in an idle log too.
+     */
     long storedIndex() {
         return storedIndex;
     }
@@ -107,9 +111,9 @@ final class RpcConnection {
     }
 
     /**
-     * Closes the connection if the peer has stopped responding. A hung or unreachable peer would delay all requests,
-     * including the copy of a snapshot, until TCP gives up after many minutes. JRaft sends several requests a second,
-     * and a live peer responds to some of them.
+     * Closes the connection if requests are pending and no response has arrived for 15 s. A hung or unreachable peer
+     * would delay all requests, including a snapshot transfer, until TCP gives up after many minutes. JRaft sends
+     * several requests a second, and a live peer responds to some of them.
      */
     private void closeIfSilent() {
         long nowNs = System.nanoTime();

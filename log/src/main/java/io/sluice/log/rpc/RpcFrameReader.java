@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a peer's bytes into frames, and copies each frame once. It checks the length and the cluster id before it
- * allocates the frame, so a caller without the cluster id cannot use up memory. <em>Confined to:</em> the socket's
- * event loop.
+ * Splits the bytes that arrive on a Raft connection into {@link RpcFrame}s, and copies each frame once. It checks the
+ * length and the cluster id in the frame's header before it allocates the frame, so a peer that lacks the cluster id
+ * cannot use up memory. <em>Confined to:</em> the socket's event loop.
  */
 final class RpcFrameReader {
     private final long clusterId;
@@ -24,7 +24,10 @@ final class RpcFrameReader {
         this.frames = frames;
     }
 
-    /** Keeps no reference to the bytes. After an exception, nothing more may be read. */
+    /**
+     * Consumes the bytes, and passes on each frame that they complete. Keeps no reference to the buffer. After an
+     * exception, it must not be called again.
+     */
     void read(ByteBuf in) {
         while (in.isReadable()) {
             ByteBuf part = rest == null ? header : rest;
@@ -41,6 +44,7 @@ final class RpcFrameReader {
         }
     }
 
+    /** Returns whether the current frame's header is complete and has the id of another cluster. */
     boolean hasMetAnotherCluster() {
         return !header.isWritable() && header.getLong(Integer.BYTES) != clusterId;
     }

@@ -16,11 +16,13 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a {@link PeerGreeting} on a new Raft connection, and handles the response of the peer's {@link CallerCheck}.
+ * Sends the first request on a new outgoing Raft connection: a {@link PeerGreeting} that names this node and the node
+ * that it intends to reach. The peer's {@link CallerCheck} responds. If the peer refuses the greeting, for example
+ * because a stale DNS entry led to the wrong node, this class closes the connection.
  *
- * <p>The greeting is an additional field of a ping, so a release before format 7 responds to it as to any ping.
- * Requests follow it at once, and a node that refuses the greeting serves none of them. <em>Confined to:</em> the event
- * loop.
+ * <p>The greeting is an additional field of JRaft's ping, so a release older than format version 7 responds to it as to
+ * any ping. Requests follow the greeting at once, and a node that refuses the greeting serves none of them.
+ * <em>Confined to:</em> the event loop.
  */
 final class RpcGreeting implements InvokeCallback {
     private static final int FIELD = 1_000;
@@ -30,7 +32,10 @@ final class RpcGreeting implements InvokeCallback {
     private final RpcTransport transport;
     private final AddressWatch watch;
 
-    /** Watches the peer's address, because only the address identifies the peer until it has accepted the greeting. */
+    /**
+     * Starts to watch the peer's host name, and closes the connection if the name resolves to another address. Until
+     * the peer has accepted the greeting, only the address identifies it.
+     */
     private RpcGreeting(NetSocket socket, RpcTransport transport, String node, String host) {
         this.socket = socket;
         this.transport = transport;
@@ -54,7 +59,7 @@ final class RpcGreeting implements InvokeCallback {
         connection.send(ping, new RpcGreeting(socket, transport, node, host), TIMEOUT_MS);
     }
 
-    /** Returns the greeting, or null for any other request. */
+    /** Returns the greeting that a request carries, or null if it has none. */
     static @Nullable String in(Message request) {
         List<ByteString> texts = request instanceof PingRequest
                 ? request.getUnknownFields().getField(FIELD).getLengthDelimitedList()

@@ -14,10 +14,15 @@ public final class RpcRefusals {
 
     /** The reason of a refusal, which is a tag of the metric. */
     enum Reason {
+        /** The TLS handshake failed. */
         TLS,
+        /** The peer is not the node that it should be, or intended to reach another node. */
         IDENTITY,
+        /** The peer sent an invalid frame, or a frame of another cluster. */
         FRAME,
+        /** The peer sent no request in time. */
         SILENT,
+        /** Too many connections had not finished their handshake or sent a request. */
         CROWD
     }
 

@@ -71,13 +71,17 @@ public record RpcTransport(
         return address;
     }
 
-    /** Options of a Raft node that carry the transport to {@link VertxRpcFactory}. */
+    /**
+     * The options of one Raft replica, as its RPC client uses them. JRaft passes nothing but these options to
+     * {@link VertxRpcFactory}, so they must carry the transport.
+     */
     public interface Holder {
         RpcTransport transport();
 
         /**
-         * Passes the replicators that use the RPC client to the options. Called before anything is sent.
+         * Gives the replica access to the progress of its followers. The RPC client calls it before anything is sent.
          *
+         * @param group JRaft's replicators, each of which sends the log to one follower
          * @param storedIndexes returns the last entry that a matching peer has acknowledged over its connection, or 0
          */
         default void replicators(ReplicatorGroup group, ToLongFunction<Predicate<Endpoint>> storedIndexes) {}
@@ -87,7 +91,7 @@ public record RpcTransport(
             return false;
         }
 
-        /** Whether the replica may ask for pre-votes. */
+        /** Whether the replica may stand for election, which begins with a request for pre-votes. */
         default boolean mayLead() {
             return true;
         }

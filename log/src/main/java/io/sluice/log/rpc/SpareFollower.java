@@ -5,9 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the <em>spare</em> follower of a log: the one whose acknowledgements recent commits did not need. Small
- * appends to it may be delayed briefly, so that it reads and fsyncs several at once. If another follower falls behind
- * the commits, that follower becomes the spare one.
+ * Chooses, on a log's leader, the follower whose appends may be batched. A commit needs only a majority, so with three
+ * replicas one follower is <em>spare</em>: recent entries were committed without its acknowledgement.
+ * {@link RpcConnection} delays small appends to that follower briefly, so that it reads and fsyncs several at once. If
+ * another follower falls behind the commits, that follower becomes the spare one.
  *
  * <p><em>Invariant:</em> this class only delays requests, so a wrong choice costs only time. Safe for any thread.
  */
@@ -16,6 +17,7 @@ final class SpareFollower {
     static final long WAIT_MS = 2;
 
     private static final int SMALL_BYTES = 16 << 10;
+    /** A follower stops being spare when it has not been behind the commits for this long. */
     private static final long FORGET_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private @Nullable Object spare;

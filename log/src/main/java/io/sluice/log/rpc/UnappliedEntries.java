@@ -4,11 +4,12 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.util.ArrayDeque;
 
 /**
- * Limits the size of the entries that a follower has accepted from any leader, and has not applied yet. JRaft keeps
- * them on the heap without a limit, and a leader does not wait for a follower whose machine is slow or replays its log.
+ * Limits the heap of the log entries that a follower has accepted, but has not yet applied to its state machine. JRaft
+ * keeps them on the heap without a limit, and a leader does not wait for a follower whose state machine is slow or
+ * replays its log. {@link AppendSequencer} has one instance for each Raft group, and asks it before each append.
  *
- * <p><em>Invariant:</em> entries are refused only while the machine has committed entries to apply, so a refusal never
- * blocks a leader's commits permanently. Safe for any thread.
+ * <p><em>Invariant:</em> entries are refused only while the follower has committed entries to apply. Applying those
+ * frees heap, so a refusal never blocks a leader's commits permanently. Safe for any thread.
  */
 final class UnappliedEntries {
     static final long MAX_BYTES = 32 << 20;
@@ -19,9 +20,10 @@ final class UnappliedEntries {
     private long bytes;
     private long term;
 
+    /** The entries of one accepted request: the index of the last one, and their estimated heap. */
     private record Taken(long lastIndex, long bytes) {}
 
-    /** Counts the entries of a request and returns true, or returns false if the leader must resend them later. */
+    /** Counts the entries of a request and returns true, or returns false if the leader must retransmit them later. */
     synchronized boolean admit(AppendEntriesRequest request, long appliedIndex) {
         int count = request.getEntriesCount();
         term = Math.max(term, request.getTerm());
@@ -32,7 +34,7 @@ final class UnappliedEntries {
         while (!taken.isEmpty() && taken.getFirst().lastIndex() <= appliedIndex) {
             bytes -= taken.removeFirst().bytes();
         }
-        // The leader has resumed at an earlier index, so these entries were not stored, or are being resent.
+        // The leader has resumed at an earlier index, so these entries were not stored, or are being retransmitted.
         while (!taken.isEmpty() && taken.getLast().lastIndex() > request.getPrevLogIndex()) {
             bytes -= taken.removeLast().bytes();
         }

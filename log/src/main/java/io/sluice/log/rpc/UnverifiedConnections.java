@@ -8,10 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits the number and the lifetime of incoming connections that have not yet sent a complete request of this cluster.
+ * Protects the Raft port from idle connections of unknown callers. An incoming connection is <em>unverified</em> until
+ * it has sent a complete request of this cluster. It is closed if that takes more than 5 s.
  *
- * <p>If there are too many, the oldest is closed. A real node sends its first request at once, so idle connections of
- * unknown callers cannot lock it out. Safe for any thread.
+ * <p>If there are too many unverified connections, the oldest is closed. A real node sends its first request at once,
+ * so idle connections cannot lock it out. Safe for any thread.
  */
 final class UnverifiedConnections {
     static final int MAX_COUNT = 256;

@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements JRaft's RPC client with one Vert.x connection for each peer.
+ * Sends Raft requests to other nodes. It implements JRaft's RPC client with one Vert.x connection for each peer, which
+ * the first request to that peer opens.
  *
  * <p>Requests are written in the order of the calls, and responses are delivered on the callback's executor. Safe for
  * any thread, but {@link #invokeSync} blocks, so event loops must not call it.
@@ -59,8 +60,9 @@ final class VertxRpcClient implements RpcClient {
     }
 
     /**
-     * Returns true until the client is closed, because each request opens its connection on demand. After false, JRaft
-     * would wait for the peer's response while it has the lock that it needs to respond to any other node.
+     * Returns true until the client is closed, because each request opens its connection on demand. If this returned
+     * false, JRaft would ping the peer and wait for the response under the replica's lock. The replica could not
+     * respond to any other node meanwhile.
      */
     @Override
     public boolean checkConnection(Endpoint endpoint) {

@@ -35,10 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements JRaft's RPC server on a Vert.x listener. The event loop only splits and parses frames. Requests run on
- * their processor's executor, and append requests run in the order of their peer ({@link AppendSequencer}). A response
- * carries the id of its request, so responses may be sent in any order. A request that cannot be served gets an error,
- * because a leader would otherwise wait an hour for a snapshot to be installed.
+ * Listens on the Raft port, and serves the requests of other nodes. It implements JRaft's RPC server on Vert.x.
+ *
+ * <p>The event loop parses the frames, and serves only the notices of {@link PeerCalls} itself. Other requests run on
+ * executors, and AppendEntries requests run in the order in which their node sent them ({@link AppendSequencer}). A
+ * response carries the id of its request, so responses may be sent in any order. A request that cannot be served gets
+ * an error response. Without one, a leader that has asked to install a snapshot would wait for its timeout of an hour.
  *
  * <p>JRaft's own administration requests are not served, because anyone who reached the port could change the members.
  */
@@ -79,7 +81,10 @@ public final class VertxRpcServer implements RpcServer {
         this.unverified = new UnverifiedConnections(transport.vertx(), transport.refusals());
     }
 
-    /** Routes the file requests with this reader id to a function instead of JRaft. Call it before {@link #init}. */
+    /**
+     * Routes JRaft's file requests with this reader id to a function instead of JRaft. Nodes use such requests to fetch
+     * single log entries from each other. Call it before {@link #init}.
+     */
     public void serveEntries(long reader, Function<GetFileRequest, Message> answers) {
         entriesReader = reader;
         entries = answers;

@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the record headers of a sealed segment while its bytes arrive, so that a copy can end at the seal. The rest of
- * the file is padding, or old records of a recycled file.
+ * Finds the end of a segment's data while a follower downloads the file as part of a snapshot. The data ends with a
+ * record called the <em>seal</em>, and the rest of the file is padding, or old records of a reused file. This class
+ * parses the record headers as they arrive, so that the download can stop at the seal.
  *
- * <p>If a header is unreadable, no seal is found, and the whole file is copied. Bodies are checked when the store
- * adopts the segment. <em>Confined to:</em> one thread at a time.
+ * <p>If a header is unreadable, no seal is found, and the whole file is downloaded. Record bodies are checked later,
+ * when the file is added to the store. <em>Confined to:</em> one thread at a time.
  */
 public final class ArrivingSegment {
     /** The next header, as far as it has arrived. The first one is the segment's own. */

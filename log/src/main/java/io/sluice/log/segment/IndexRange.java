@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The range of indexes that Raft still needs. Its start is stored in a small file, and its end is derived from the
- * segments.
+ * The range of log indexes that Raft still needs. A {@link SegmentStore} may also contain older entries, for their
+ * messages, so the start of the range is stored in a small file. The end is derived from the segments.
  *
  * <p><em>Invariants:</em> the start never decreases, and {@code last >= first - 1}. Any thread may read the bounds, and
  * {@link #save} is synchronized.
@@ -21,6 +21,11 @@ final class IndexRange {
         this.file = file;
     }
 
+    /**
+     * Loads the range at a start, and checks that the segments contain all its entries.
+     *
+     * @param resetTo the index at which the log continued after it was last emptied for a snapshot, or 0
+     */
     void recover(SegmentList segments, long resetTo) throws IOException {
         ByteBuffer saved = file.read();
         if (saved != null) {

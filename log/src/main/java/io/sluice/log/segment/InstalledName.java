@@ -5,10 +5,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats and parses the file name of a segment that came with a snapshot: {@code <first>-<last>-<generation>.inst}.
+ * Formats and parses the file name of an <em>installed</em> segment, which is a segment that came with a snapshot:
+ * {@code <first>-<last>-<generation>.inst}. The generation is the random number that identifies the segment.
  *
  * <p>The file is unchanged from the replica that wrote it, and may contain more entries than are valid. The name
- * contains the valid range, so that creating the link also records the range, atomically.
+ * contains the first and last valid index, so that creating the file's hard link also records that range, atomically.
  */
 final class InstalledName {
     static final String SUFFIX = ".inst";

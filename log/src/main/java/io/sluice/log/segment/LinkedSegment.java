@@ -1,10 +1,10 @@
 package io.sluice.log.segment;
 
 /**
- * A segment file that belongs to a snapshot, and the range of its valid entries. Other entries in the file may never
- * have been committed.
+ * A segment file that is hard-linked into a snapshot's directory, and the range of its valid entries. Other entries in
+ * the file may never have been committed.
  *
- * @param generation the file's generation, which is also its name in the snapshot's directory
+ * @param generation the random number that identifies the segment, which is also its name in that directory
  * @param firstIndex the first valid entry
  * @param lastIndex the last valid entry, which is at most the snapshot's index
  */

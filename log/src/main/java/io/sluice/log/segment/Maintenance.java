@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a store's background file work on one thread: it prepares spare files and releases segments. */
+/**
+ * Runs the background file work of a {@link SegmentStore} on one thread, so that appends do not wait for it. The work
+ * is to create the next segment's file in advance, and to free the segments that are no longer needed.
+ */
 final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
     private static final int CLOSE_TIMEOUT_S = 30;

@@ -6,11 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A sparse index from the entries of one segment to their file offsets. It has a <em>point</em> every
- * {@value #STRIDE_BYTES} bytes, from which a reader scans the record headers.
+ * A sparse index from the entries of one segment to their file offsets. About every {@value #STRIDE_BYTES} bytes, it
+ * stores a <em>point</em>: the log index and the offset of one entry. A reader scans the record headers from the
+ * nearest point. The class also lists the entries that change the Raft configuration.
  *
- * <p>A truncation drops the points above it, and makes the next entry a point. So a scan that starts at the nearest
- * point at or below an index finds that index's valid record before any truncated record.
+ * <p>Truncated entries stay in the file, so an index can occur in it twice. A truncation drops the points above it, and
+ * makes the next entry a point. So a scan that starts at the nearest point at or below an index finds that index's
+ * valid record before any truncated record.
  *
  * <p><em>Invariants:</em> points increase in index and offset, and {@code last >= first - 1}. <em>Confined to:</em> one
  * writer. Any thread may read.

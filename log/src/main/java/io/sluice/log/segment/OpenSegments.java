@@ -6,7 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Keeps the most recently used sealed segments of a log open, and closes the others.
+ * Limits the open files of a log. Of the sealed segments, to which nothing more is appended, it keeps the most recently
+ * used ones open, and closes the others. A closed segment reopens its file when it is read.
  *
  * <p>It never waits for a reader, so each reading thread may keep one more segment open. Safe for any thread.
  */

@@ -1,6 +1,9 @@
 package io.sluice.log.segment;
 
-/** The callbacks from a store's file recycling to its node. They are called on any thread. */
+/**
+ * The callbacks that a {@link SegmentStore} needs from its node in order to reuse segment files: one counts the files
+ * for metrics, and one waits until no other replica still reads them. They are called on any thread.
+ */
 public interface PoolOwner {
     /** The owner of a store that has no metrics, and whose snapshots no replica copies. */
     PoolOwner NONE = new PoolOwner() {

@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-ahead buffer for one segment. It also stores the offset at which the last entry found in it ended.
+ * A read-ahead buffer through which a reader reads records from segment files. It contains a part of one segment at a
+ * time. It also stores the offset after the last entry that was found, so that a read of the next entry needs no
+ * search.
  *
  * <p>The buffered bytes may have been read before the requested entry was written. So a reader that finds invalid bytes
  * reloads them before it reports damage. <em>Confined to:</em> one reader at a time.
@@ -25,21 +27,22 @@ final class ReadWindow {
     }
 
     /**
-     * Returns the offset at which to start the search for an entry. This is the given point, or a later offset if the
-     * previous read found the preceding entry.
+     * Returns the offset at which to start the search for an entry. This is {@code pointOffset}, which comes from the
+     * segment's {@link OffsetIndex}, or a later offset if the previous read found the preceding entry.
      */
     int startOffset(Segment segment, long index, int pointOffset) {
         return owner == segment && nextIndex == index ? Math.max(pointOffset, nextOffset) : pointOffset;
     }
 
     /**
-     * Drops the bytes that were not fsynced when they were read. They may be a torn tail with valid records, which
-     * later records have replaced.
+     * Drops the buffered bytes that were not fsynced when they were read. They may be valid records that were left over
+     * from a crash, and that newer records have overwritten since.
      */
     void dropUnforced() {
         bytes.limit(Math.min(bytes.limit(), forcedBytes));
     }
 
+    /** Records that the search for the entry {@code index} can start at {@code offset}. */
     void foundBefore(long index, int offset) {
         nextIndex = index;
         nextOffset = offset;

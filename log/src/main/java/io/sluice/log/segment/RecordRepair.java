@@ -10,17 +10,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a damaged record in place, so that all hard links to the file, in the store and in snapshots, are repaired at
- * once.
+ * Repairs a damaged record of a segment file in place, so that all hard links to the file, in the store and in
+ * snapshots, are repaired at once. A damaged entry body is fetched from another replica. A header with one flipped bit
+ * is repaired by trying each bit. The footer, which indexes a finished segment, is rebuilt from the records before it.
+ * Any worse damage is left unchanged.
  *
  * <p><b>Why the repair writes the original bytes.</b> A body from another replica is used only if it has the index,
  * term, type, length and CRC in the record's own header. The header is verified by its own CRC, which is seeded with a
  * secret number. Entries with the same index and term are equal on every replica, so it does not matter whether the
- * entry is committed. A header with one flipped bit is repaired by trying each bit. The footer of a sealed segment is
- * rebuilt from the records before it. Any worse damage is left unchanged. A crash during a repair leaves a record that
- * is still damaged.
+ * entry is committed. A crash during a repair leaves a record that is still damaged.
  *
- * <p>The caller must prevent the file from being recycled meanwhile.
+ * <p>The caller must prevent the file from being reused for another segment meanwhile.
  */
 public final class RecordRepair {
     private final FileLayer files;

@@ -12,11 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the files of released segments until their last link and reader are gone, and then passes them to the pool.
+ * Keeps the files of <em>released</em> segments, which the log no longer needs, until they can be reused. A snapshot or
+ * a backup may still have a hard link to such a file. Once its last other link and its last reader are gone, the file
+ * goes to the {@link SegmentPool}.
  *
- * <p>Each file keeps a name here, {@code <generation>.released.tmp}, so deleting a snapshot or a backup's links frees
- * no blocks. Earlier releases delete files with that suffix when they start. {@link SnapshotSegments} explains why no
- * linked file is ever written. Safe for any thread.
+ * <p>Meanwhile the file is named {@code <generation>.released.tmp}, after the random number that identifies the
+ * segment. Because this link remains, deleting a snapshot or a backup frees no disk blocks. Older versions of Sluice
+ * delete files with that suffix when they start. {@link SnapshotSegments} explains why a file is never overwritten
+ * while it is linked. Safe for any thread.
  */
 final class ReleasedFiles {
     private static final String SUFFIX = ".released" + SegmentPool.TEMPORARY_SUFFIX;
@@ -60,13 +63,15 @@ final class ReleasedFiles {
         }
     }
 
-    /** Takes over the files of retired segments. When this returns, a crash cannot restore their old names. */
+    /**
+     * Renames the files of closed segments, and keeps them. When this returns, a crash cannot restore the old names.
+     */
     synchronized void add(List<Segment> retired) throws IOException {
         List<Long> renamed = new ArrayList<>();
         for (Segment segment : retired) {
             long generation = segment.header.generation();
             if (files.exists(path(generation))) {
-                // One file was both an own and an installed segment.
+                // The store had this file twice: as a segment that it wrote, and as one that came with a snapshot.
                 files.delete(segment.path);
             } else if (segment.isInstalled() && !countsLinks(segment.path)) {
                 // The replicas that one restore wrote share their files, and without link counts that cannot be

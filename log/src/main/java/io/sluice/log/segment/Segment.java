@@ -11,11 +11,13 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One segment file of a log, which finds and reads records by their index.
+ * One file of a {@link SegmentStore}, in which this class finds and reads log entries by their index. A segment is
+ * <em>sealed</em> once its last record, the seal, is written, which contains its {@link OffsetIndex}. It is
+ * <em>dead</em> once no durable state refers to its entries, and <em>retired</em> once it is closed for good.
  *
- * <p>A sealed segment that is not being read may close its file and drop the points of its {@link OffsetIndex}. The
- * next reader reopens the file, and loads the points from the seal. A reader takes the read lock, so that the file is
- * neither closed nor recycled during the read. Any thread may read.
+ * <p>To save file handles and heap, a sealed segment that is not being read may close its file and drop the offsets in
+ * its index (the <em>points</em>). The next reader reopens the file, and loads the points from the seal. A reader takes
+ * the read lock, so that the file is neither closed nor reused during the read. Any thread may read.
  */
 final class Segment {
     final Path path;
@@ -113,7 +115,7 @@ final class Segment {
     }
 
     /**
-     * Repairs a damaged record, and returns whether the read should be repeated. That is also true if the segment has
+     * Repairs a damaged record, and returns whether the read should be retried. That is also true if the segment has
      * been retired, because the reader then searches the other segments.
      */
     boolean repair(long offset, RecordSource source) throws IOException {

@@ -3,8 +3,11 @@ package io.sluice.log.segment;
 import java.nio.ByteBuffer;
 
 /**
- * The summary of a segment's records: its offset index, and the truncations and resets that it records. It is built
- * record by record while the segment is written or scanned, and is stored in the footer when the segment is sealed.
+ * The summary of a segment's records: its {@link OffsetIndex}, and the effect of its truncation and reset records.
+ * Segments are append-only, so the log removes entries by appending such a record ({@link RecordType}).
+ *
+ * <p>The summary is built record by record while the segment is written or scanned. It is stored as the body of the
+ * segment's last record, the <em>seal</em>, so that a start need not scan the file. That body is called the footer.
  *
  * <p><em>Confined to:</em> the store's writer thread, except for {@link #offsets} and {@link #usedBytes}.
  */

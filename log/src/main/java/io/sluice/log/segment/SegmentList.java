@@ -7,9 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log, which are of two kinds. <em>Own</em> segments were written by this store. They are ordered,
- * and a later one supersedes the same indexes in earlier ones. <em>Installed</em> segments came with a snapshot. All
- * their entries are committed, so they supersede any own segment.
+ * The segments of a {@link SegmentStore}, and the lookup of the segment that contains an index. Several segments can
+ * contain the same index, so they have a precedence.
+ *
+ * <p><em>Own</em> segments were written by this store. They are ordered, and a later one supersedes the same indexes in
+ * earlier ones. <em>Installed</em> segments came with a snapshot. All their entries are committed, so they supersede
+ * any own segment.
  *
  * <p>Safe for any thread: changes are synchronized, and readers always see a consistent list.
  */
@@ -20,7 +23,7 @@ final class SegmentList {
     private final List<Segment> own = new ArrayList<>();
     private final Map<String, Segment> byName = new HashMap<>();
 
-    /** How many segments share each file. */
+    /** How many segments share each file, by the random number that identifies the file's content. */
     private final Map<Long, Integer> countByGeneration = new HashMap<>();
 
     private volatile long fileBytes;

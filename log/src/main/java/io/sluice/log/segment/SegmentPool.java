@@ -14,15 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pool of spare files for future segments. It contains the files of released segments, or one new sparse file that is
- * created in advance (ADR 0221).
+ * A pool of <em>spare</em> files, from which a {@link SegmentStore} takes the file of each new segment. It contains the
+ * files of segments that are no longer needed, or one new sparse file that is created in advance (ADR 0221).
  *
- * <p>The newest spare is used first, so the spares that the load does not need grow old. A spare is <em>surplus</em>
- * when another one arrives {@link #UNUSED_S} after it, or when no segment was started for that long. The first
- * condition keeps the spares of a slow log, which releases many files at once and then takes long to use them.
+ * <p>The newest spare is used first, so the spares that the load does not need grow old. A spare is <em>surplus</em>,
+ * and is freed, when another one is added {@link #UNUSED_S} seconds after it, or when it is that old and no segment was
+ * started for that long. Age alone is not enough, because a slow log adds many files at once and then takes long to use
+ * them.
  *
- * <p><em>Invariant:</em> no file in the pool has a second link or a reader. Safe for any thread. The lock guards only
- * the lists, and file operations run outside it.
+ * <p><em>Invariant:</em> no file in the pool has a second hard link or a reader. Safe for any thread. The lock guards
+ * only the lists, and file operations run outside it.
  */
 final class SegmentPool {
     static final String SPARE_SUFFIX = ".spare";
@@ -172,7 +173,11 @@ final class SegmentPool {
         return free(pollSurplus(), maxBytes);
     }
 
-    /** Deletes one file, surplus or not; returns whether there was one. */
+    /**
+     * Deletes one file, surplus or not, and returns whether there was one.
+     *
+     * @param evenTheLast whether the last {@link #keptCount} spares may be deleted too
+     */
     boolean deleteOne(boolean evenTheLast) throws IOException {
         return free(pollOldest(evenTheLast ? 0 : keptCount), Long.MAX_VALUE);
     }

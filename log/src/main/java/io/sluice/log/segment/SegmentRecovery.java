@@ -12,12 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the segments of a directory at a start, and prepares the last one for further appends.
+ * Loads the segments of a directory when a {@link SegmentStore} is opened, and prepares the last one for further
+ * appends.
  *
- * <p>A sealed segment is loaded from its footer with a few small reads, so gigabytes open in milliseconds. The CRCs of
- * its bodies are checked when they are read. The last segment is scanned completely, even if it has a seal: the seal
- * and the last batch are fsynced together, so after a crash the seal may be present without the batch. The next segment
- * is created only after that fsync, so earlier seals can be trusted.
+ * <p>A finished segment ends with a record, the <em>seal</em>, that summarizes its content. Such a segment is loaded
+ * with a few small reads, so gigabytes open in milliseconds. The CRCs of its bodies are checked when they are read. The
+ * last segment is scanned completely, even if it has a seal: the seal and the last batch are fsynced together, so after
+ * a crash the seal may be present without the batch. The next segment is created only after that fsync, so earlier
+ * seals can be trusted.
  */
 final class SegmentRecovery {
     static final String SUFFIX = ".seg";

@@ -9,15 +9,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Releases the segments that are no longer needed: those that are sealed, dead, and below the durable start of the Raft
- * range.
+ * Removes from a {@link SegmentStore} the segments that are no longer needed, and passes their files to
+ * {@link ReleasedFiles} for reuse. A segment is released when it is <em>sealed</em> (nothing more is appended to it),
+ * <em>dead</em> (no durable state refers to its messages), and below the durable start of the <em>Raft range</em> (the
+ * entries that Raft still needs).
  *
- * <p>Their files go to {@link ReleasedFiles}. <em>Confined to:</em> the maintenance thread for {@link #releaseSome}.
- * Any thread may call the other methods.
+ * <p><em>Confined to:</em> the maintenance thread for {@link #releaseSome}. Any thread may call the other methods.
  */
 final class SegmentRelease {
     /**
-     * The number of segments that share the fsyncs of their directory. Each such fsync delays the appends of all logs.
+     * The most segments that are released together. They share the fsyncs of their directory, each of which delays the
+     * appends of all logs.
      */
     private static final int BATCH_COUNT = 64;
 
@@ -55,7 +57,7 @@ final class SegmentRelease {
         return true;
     }
 
-    /** Adopts a snapshot's segments. The lock prevents any release meanwhile. */
+    /** Adds those segments of a snapshot that the store lacks. The lock prevents any release meanwhile. */
     synchronized void adopt(List<LinkedSegment> linked, Path directory) throws IOException {
         shared.adopt(linked, directory);
     }

@@ -6,12 +6,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment from its start, and checks every CRC, up to the first record that is not intact.
+ * Reads a segment file from its start, and checks every CRC, up to the first record that is not intact. It then decides
+ * whether the rest is a <em>torn tail</em>, which is a write that a crash interrupted before its fsync, or
+ * <em>damage</em> to fsynced data.
  *
- * <p>The rest of the segment is a torn tail or damage. It is <em>damage</em> if a later record is a <em>witness</em>:
- * its {@code forcedOffset} shows that the invalid bytes had been fsynced. Otherwise it is <em>torn</em>, even if intact
- * records follow, because pages that were not fsynced reach the disk in any order. The last batch has no witness, so a
- * clean close writes one.
+ * <p>Each record stores how much of the file had been fsynced when it was written ({@code forcedOffset}). The rest is
+ * damage if a later record is a <em>witness</em>, which shows that the invalid bytes had been fsynced. Otherwise it is
+ * torn, even if intact records follow, because pages that were not fsynced reach the disk in any order. No record
+ * follows the last batch, so a clean close writes one as its witness.
  */
 final class SegmentScanner {
     private static final int CHUNK_BYTES = 1 << 20;

@@ -6,10 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the segment of an index by binary search. Segments may overlap.
+ * Finds the segment that contains a log index, by binary search. Segments may overlap, and then the later one in the
+ * given list wins. {@link SegmentList} builds a new instance after a segment is added or removed.
  *
- * <p>The search stays correct while entries are appended or truncated: a sealed segment only shrinks, and every search
- * checks the unsealed segment. Safe for any thread.
+ * <p>An instance stays correct while entries are appended or truncated. A sealed segment gets no further entries, so
+ * its range only shrinks, and every search checks the unsealed segment. Safe for any thread.
  */
 final class SegmentSearch {
     private final List<Span> unsealed = new ArrayList<>(1);

@@ -15,11 +15,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a log's entries in segment files, and finds them by index.
+ * Stores a log's entries in <em>segments</em>, which are files of a fixed size, and finds them by index. Entries are
+ * appended to the <em>active</em> segment. When that is full, or a snapshot links it, it is <em>sealed</em> and gets no
+ * further entries.
  *
  * <p>The <em>range</em> {@code [firstIndex, lastIndex]} contains the entries that Raft still needs. Entries below it
- * are readable as long as their segment exists. A segment is reused only when it is sealed, durably below the range,
- * and marked dead ({@link #markDead}).
+ * are readable as long as their segment exists, because queues keep their message bodies there. A segment with entries
+ * is <em>released</em> for reuse only when it is sealed, durably below the range, and <em>dead</em>, which means that
+ * no state refers to it ({@link #markDead}).
  *
  * <p><em>Invariants:</em> entries are on disk when {@link #append} returns. After a failed write or fsync, every later
  * change fails. Changes are synchronized, and any thread may read.
@@ -44,7 +47,7 @@ public final class SegmentStore implements AutoCloseable {
     private final SegmentRelease release;
     private final SecureRandom generations = new SecureRandom();
     private final ByteBuffer staging;
-    /** A replay finds its next small entries in the window of its thread. */
+    /** One read-ahead buffer for each thread, so that consecutive reads of small entries share one read of the disk. */
     private final ThreadLocal<ReadWindow> windows = ThreadLocal.withInitial(() -> new ReadWindow(RANDOM_READ_BYTES));
 
     private final ReadWindow forward = new ReadWindow(FORWARD_READ_BYTES);
@@ -345,7 +348,7 @@ public final class SegmentStore implements AutoCloseable {
     /**
      * Repairs a damaged record of this store or of a snapshot's segments. Blocks while other replicas are asked.
      *
-     * @return whether the read should be repeated
+     * @return whether the read should be retried
      */
     public boolean repair(DamagedLogException damage, RecordSource source) throws IOException {
         Path path = Path.of(damage.file());

@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the last bytes of a sealed segment, which contain the offset of its seal. With them, opening the
- * segment takes a few small reads and no scan.
+ * Reads and writes the last 16 bytes of a finished segment's file. They contain the offset of the <em>seal</em>, which
+ * is the segment's last record and summarizes its content. With that offset, opening the segment takes a few small
+ * reads and no scan.
  */
 final class SegmentTrailer {
     static final int BYTES = 16;

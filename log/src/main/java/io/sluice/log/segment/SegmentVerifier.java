@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks a log's directory offline. Unlike recovery, it scans every segment completely, and continues after damage. */
+/**
+ * Checks the CRC of every record in one log's directory while the node is stopped, and reports the damage. Unlike the
+ * recovery at a start, it scans every segment file, and continues with the next file after damage.
+ */
 public final class SegmentVerifier {
     private final FileLayer files;
     private final Path log;

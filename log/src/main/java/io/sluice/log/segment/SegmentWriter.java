@@ -118,7 +118,10 @@ final class SegmentWriter {
         segment.setForcedOffset(stagedAt);
     }
 
-    /** Writes the footer and the trailer, and fsyncs the file. No record can be added afterwards. */
+    /**
+     * Finishes the segment: writes the seal, a last record with the {@link SegmentContent}, then the
+     * {@link SegmentTrailer}, and fsyncs the file. No record can be added afterwards.
+     */
     void seal() throws IOException {
         int offset = position();
         long last = segment.offsets().last();

@@ -12,22 +12,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the segments that a store shares with its snapshots through hard links.
+ * Manages the segment files that a {@link SegmentStore} shares with its snapshots through hard links. It finds the
+ * files that no snapshot links any more, so that they can be reused. It also <em>installs</em> the segments of a
+ * snapshot that the store lacks, by linking them into the store's directory. An installed segment is valid within the
+ * range in its name.
  *
  * <p><b>Why a linked file is never altered.</b> A link shares the file's bytes, so nothing may be written to a file
- * that a snapshot links. A segment is linked only after it is sealed, so nothing more is appended to it. The only other
- * writer is a new segment that reuses a released file from the pool. A released file enters the pool only when no
- * directory below {@code snapshots} links it, the file system reports no other link, and the reads through former links
- * have ended ({@link ReleasedFiles}). That check runs after the segment was retired, and {@link Segment#linkTo} refuses
- * a retired segment, so no link can appear later.
+ * that a snapshot links. A segment is linked only after it is sealed, which ends its appends. The only other writer is
+ * a new segment that reuses a file from the {@link SegmentPool}. A file enters the pool only when no directory below
+ * {@code snapshots} links it, the file system reports no other link, and the reads through former links have ended
+ * ({@link ReleasedFiles}). That check runs after the segment was closed for good, and {@link Segment#linkTo} refuses
+ * such a segment, so no link can appear later.
  *
  * <p>The directories themselves record what is linked, so a restart has nothing to rebuild. A link is named by the
- * generation of its file, which is never used twice. A crash can undo the deletion of a link. Such a link belongs to a
- * backup, or to a snapshot older than the newest one, whose name was durable before anything was released. A start
- * deletes both without reading them.
- *
- * <p><b>Installed segments</b> are the segments of a snapshot that this store did not have. They are linked into the
- * store's directory, and are valid within the range in their name.
+ * segment's <em>generation</em>, a random number that is never used twice. A crash can undo the deletion of a link to a
+ * file that has been reused since. That is harmless: such a link belongs to a backup, or to a snapshot older than the
+ * newest one, whose name was durable before the file was given up. A start deletes both kinds without reading them.
  */
 final class SnapshotSegments {
     static final String DIRECTORY = "segments";

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The view of a store's spare files through which the node manages its disk space.
+ * Lets the node free the disk space of one store's unused segment files. A <em>spare</em> file is ready to be reused
+ * for a new segment. A <em>released</em> file is no longer needed by the log either, but becomes spare only when no
+ * snapshot or backup has a hard link to it.
  *
  * <p><em>Invariant:</em> no file is changed once the store is closed. Safe for any thread.
  */
@@ -51,8 +53,8 @@ public final class SpareFiles {
     }
 
     /**
-     * Deletes one spare file, even if it is not surplus, and returns whether there was one. Does not wait for other
-     * file operations.
+     * Deletes one spare file, even if the log is likely to need it, and returns whether there was one. Does not wait
+     * for other file operations.
      *
      * @param evenTheLast whether the files that {@link SegmentOptions#spareSegments} keeps may be deleted too
      */

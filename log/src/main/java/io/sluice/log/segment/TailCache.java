@@ -6,9 +6,10 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the newest entries in memory, limited in bytes and in number. It keeps the appended buffers without copying
- * them. A compressed entry also counts with its uncompressed size, because the machine keeps the uncompressed copy for
- * as long as the entry is cached.
+ * Caches a log's newest entries in memory, so that replication and deliveries seldom read the disk. It is limited in
+ * bytes and in number, and keeps the appended buffers without copying them. A compressed entry counts with both its
+ * stored and its uncompressed size, because the state machine keeps the uncompressed copy for as long as the entry is
+ * cached.
  *
  * <p><em>Confined to:</em> one writer. Any thread may call {@link #get} without a lock, because the record in each slot
  * carries its own index.

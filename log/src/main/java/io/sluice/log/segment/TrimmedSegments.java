@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Measures, checks and restores the <em>trimmed</em> segments of a backup. These are sealed segments without the bytes
- * after their seal, which are padding or old records of a recycled file.
+ * Measures, checks and restores the <em>trimmed</em> segments of a backup. A segment file has a fixed size, but its
+ * data ends with a record called the <em>seal</em>. A backup omits the bytes after the seal, which are padding or old
+ * records of a reused file.
  */
 public final class TrimmedSegments {
     private TrimmedSegments() {}

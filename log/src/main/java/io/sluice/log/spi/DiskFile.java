@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open file of the operating system.
+ * A {@link LogFile} on the operating system's file system.
  *
  * <p>Java closes a channel when a thread that reads through it is interrupted. So reads have their own channel, which
  * is reopened when that happens, and an interrupted reader cannot close the writer's channel.

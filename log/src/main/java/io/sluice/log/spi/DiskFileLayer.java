@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link FileLayer} on the operating system's files. */
+/** The {@link FileLayer} of a real node, which performs each operation directly on the operating system's files. */
 final class DiskFileLayer implements FileLayer {
     @Override
     public LogFile open(Path file, boolean writable) throws IOException {

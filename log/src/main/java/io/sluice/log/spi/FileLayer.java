@@ -50,6 +50,7 @@ public interface FileLayer {
 
     void delete(Path file) throws IOException;
 
+    /** Fsyncs a directory, so that the changes of the file names in it survive a crash. */
     void forceDirectory(Path directory) throws IOException;
 
     /** Returns the bytes that this process can still use on the directory's file system. */
@@ -90,6 +91,7 @@ public interface FileLayer {
         /** Writes all remaining bytes. */
         void write(ByteBuffer source, long offsetBytes) throws IOException;
 
+        /** Fsyncs the file. */
         void force() throws IOException;
     }
 }

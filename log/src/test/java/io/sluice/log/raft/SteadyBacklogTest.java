@@ -118,7 +118,7 @@ final class SteadyBacklogTest {
         backup.pause();
         backup.resume();
         Map<String, String> checksums = new HashMap<>();
-        for (String file : backup.keep().fileBytes().keySet()) {
+        for (String file : backup.linkFiles().fileBytes().keySet()) {
             checksums.put(file, backup.checksum(file));
         }
         assertThat(checksums.keySet()).anyMatch(file -> file.startsWith("segments/"));

@@ -127,7 +127,7 @@ final class BackupAgent implements AutoCloseable {
                 backup.resume();
                 yield true;
             }
-            case KEEP -> view(backup.keep());
+            case KEEP -> view(backup.linkFiles());
             case CHECKSUM -> backup.checksum(order.getString("file"));
             case READ -> Buffer.buffer(backup.read(order.getString("file"), order.getLong("offset"), PIECE_BYTES));
             default -> throw new IllegalArgumentException(step + " is not for an open backup of one log");

@@ -20,7 +20,7 @@ final class OneFileBackup implements LogBackup {
     public void resume() {}
 
     @Override
-    public Image keep() {
+    public Image linkFiles() {
         return new Image("sluice", 1, 7, 7, new TreeMap<>(Map.of("state/machine", 1L)));
     }
 

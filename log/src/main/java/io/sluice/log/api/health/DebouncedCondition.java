@@ -1,8 +1,9 @@
 package io.sluice.log.api.health;
 
 /**
- * A condition that is confirmed once it has been present for {@code confirmMs}, and stays confirmed until it has been
- * absent for {@code healMs}. Confined to one thread.
+ * Smooths a boolean measurement of the health check, so that a brief change causes no action. The condition is
+ * <em>present</em> if the last measurement was true. It becomes <em>confirmed</em> once it has been present for
+ * {@code confirmMs}, and stays confirmed until it has been absent for {@code healMs}. Confined to one thread.
  */
 final class DebouncedCondition {
     private final long confirmMs;
@@ -20,7 +21,7 @@ final class DebouncedCondition {
         this(of.confirmMs, of.healMs);
     }
 
-    /** Advances the time by one step, and returns {@link #isConfirmed}. */
+    /** Records a measurement that was taken {@code stepMs} after the previous one, and returns {@link #isConfirmed}. */
     boolean update(boolean isPresent, long stepMs) {
         sameForMs = (isPresent == present ? sameForMs : 0) + stepMs;
         present = isPresent;

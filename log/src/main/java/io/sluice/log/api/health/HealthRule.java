@@ -14,12 +14,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a node reacts to its health, from its own measurements and the vitals of the other nodes. The node can
- * report itself unready, disconnect its clients, transfer its leaderships, mute its replicas, or exit.
+ * Decides how a node reacts to its health problems. The health check passes it the node's own measurements
+ * ({@link Observation}) and the other nodes' health reports ({@link Vitals}), and performs the resulting
+ * {@link HealthVerdict}. The node can report itself unready, disconnect its clients, transfer its leaderships, mute its
+ * replicas so that the others elect a new leader, or exit.
  *
- * <p><em>Invariants:</em> a node gives up work only for a problem that is confirmed and still present, and only to
- * nodes without a sign of that problem. So nodes that have the same problem change nothing. Time in which the process
- * did not run does not count. <em>Confined to:</em> one thread at a time.
+ * <p>A <em>stall</em> is a disk operation or a call of a state machine that hangs. A <em>sign</em> of a problem means
+ * that a node has recently come close to the problem's threshold.
+ *
+ * <p><em>Invariants:</em> a node gives up work only for a problem that has lasted long enough to be confirmed, and only
+ * to nodes without a sign of that problem. So nodes that have the same problem change nothing. The exception is a node
+ * that reaches no leader at all, which always disconnects its clients. Time in which the process did not run does not
+ * count. <em>Confined to:</em> one thread at a time.
  */
 public final class HealthRule {
     /** How often {@link #judge} should be called. Vitals should be sent over each port at least once a second. */
@@ -39,6 +45,7 @@ public final class HealthRule {
     private Set<String> muted = Set.of();
     private long lastMs;
 
+    /** How often this node has tried to transfer the leadership of a log, and when it last tried. */
     private record Attempt(int count, long atMs) {}
 
     /** Ranks how unfit a node is to lead: by its slowness, then by a full disk, then by its number of cut links. */
@@ -49,7 +56,7 @@ public final class HealthRule {
     }
 
     /**
-     * @param maxStallMs the time after which a stall is overdue; 0 for never
+     * @param maxStallMs the time after which a stall is overdue, so that the node may exit; 0 for never
      * @param nowMs the time of a monotonic clock
      */
     public HealthRule(String self, long maxStallMs, long nowMs) {
@@ -60,10 +67,12 @@ public final class HealthRule {
         this.lastMs = nowMs;
     }
 
+    /** Records a health report that has arrived from another node. */
     public void heard(Vitals vitals, Vitals.Port port) {
         links.put(vitals, port);
     }
 
+    /** Evaluates the node's current measurements, and returns what the node must do. */
     public HealthVerdict judge(Observation seen, long nowMs) {
         long stepMs = Math.min(nowMs - lastMs, MAX_STEP_MS);
         lastMs = nowMs;
@@ -131,6 +140,7 @@ public final class HealthRule {
                 && links.peers().noneMatch(peer -> isFreeOf(problem, peer));
     }
 
+    /** Returns the problem for which the node should disconnect its clients, or null. */
     private @Nullable HealthProblem sendAway(long stepMs) {
         Optional<HealthProblem> worst = justifyingProblems(worseThanOthers.isConfirmed() || !muted.isEmpty())
                 .filter(HealthProblem::isGrave)
@@ -144,6 +154,7 @@ public final class HealthRule {
         return own.confirmed().contains(HealthProblem.NO_LEADER) ? HealthProblem.NO_LEADER : null;
     }
 
+    /** Returns, by log, the healthier node to which this node should transfer its leadership now. */
     private Map<String, String> handOver(List<Observation.Log> voting) {
         Map<String, String> moves = new TreeMap<>();
         for (Observation.Log log : voting) {

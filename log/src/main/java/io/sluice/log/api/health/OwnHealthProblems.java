@@ -7,15 +7,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives a node's health problems from its observations. It also tracks <em>signs</em>: problems to whose thresholds
- * the node has recently come close. Confined to one thread.
+ * Derives a node's {@link HealthProblem}s from its measurements of itself, for {@link HealthRule}. A problem is
+ * <em>confirmed</em> once it has lasted long enough, and <em>acute</em> while it is both confirmed and still present.
+ *
+ * <p>This class also tracks <em>signs</em>: problems to whose thresholds the node has recently come close. Other nodes
+ * do not hand work to a node that has a sign of their own problem. Confined to one thread.
  */
 final class OwnHealthProblems {
     private static final long SLOW_MS = 1_000;
     private static final long STALLED_MS = 5_000;
     /**
-     * How long a sign lasts. This is longer than a problem takes to heal, so that nodes which recover together never
-     * appear to differ.
+     * How long a sign lasts. This is longer than a problem stays confirmed after it has gone. So when nodes recover
+     * together, none of them appears healthy while another still has the problem.
      */
     private static final long SIGN_MS = 8_000;
 
@@ -107,6 +110,7 @@ final class OwnHealthProblems {
         return select(signs, DebouncedCondition::isConfirmed);
     }
 
+    /** Returns the stall of the disk or of a state machine that has lasted {@code ms}, and at least 5 s, or null. */
     @Nullable
     HealthProblem stalledFor(long ms) {
         long minMs = Math.max(ms, STALLED_MS);

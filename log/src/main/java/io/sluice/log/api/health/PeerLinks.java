@@ -9,11 +9,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Stores the latest vitals of the other nodes, and derives from them the state of the links to those nodes.
+ * Detects partial network partitions for {@link HealthRule}. Each node sends its health report ({@link Vitals}) to all
+ * others over two ports: the Raft port and the event-bus port. This class stores the latest report from each node and
+ * port, and drops it after 3 s.
  *
- * <p>A link is <em>whole</em> if vitals pass in both directions over both ports. It is <em>cut</em> if it is not whole
- * although some node receives the peer's vitals. So the link to a dead or starting peer is not cut. Confined to one
- * thread.
+ * <p>The link to a peer is <em>whole</em> if reports pass in both directions over both ports. It is <em>cut</em> if it
+ * is not whole although the peer runs, which means that some node receives the peer's reports. So the link to a dead or
+ * starting peer is not cut. Confined to one thread.
  */
 final class PeerLinks {
     private static final long SILENT_MS = 3_000;
@@ -37,10 +39,11 @@ final class PeerLinks {
         }
     }
 
+    /** Advances the time by {@code stepMs}, drops the old reports, and evaluates each link. */
     void update(long stepMs) {
         nowMs += stepMs;
         peers.clear();
-        // The vitals from the Raft port take precedence, because those on the bus queue behind messages.
+        // The report from the Raft port takes precedence, because messages can delay a report on the event bus.
         for (Map<String, Received> port : List.of(overBus, overRaft)) {
             port.values().removeIf(last -> nowMs - last.atMs() > SILENT_MS);
             port.forEach((node, last) -> peers.put(node, last.vitals()));
@@ -72,14 +75,21 @@ final class PeerLinks {
         return peers().filter(peer -> log.voters().contains(peer.node()));
     }
 
+    /** Returns the nodes whose reports arrive over at least one port. */
     List<String> heard() {
         return List.copyOf(peers.keySet());
     }
 
+    /** Returns the nodes whose reports arrive over both ports. */
     List<String> heardFully() {
         return peers.keySet().stream().filter(this::isHeardFully).toList();
     }
 
+    /**
+     * Returns the nodes whose link is cut.
+     *
+     * @param state selects the cuts that count, such as those that are present now or have lasted long enough
+     */
     List<String> cut(Predicate<DebouncedCondition> state) {
         return cuts.entrySet().stream()
                 .filter(link -> state.test(link.getValue()))

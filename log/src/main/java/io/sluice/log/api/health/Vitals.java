@@ -8,13 +8,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The health report that a node sends to the other nodes, over both the Raft port and the event bus.
+ * The health report that a node sends to the other nodes, over both the Raft port and the event bus. {@link HealthRule}
+ * uses the reports to find healthier nodes and blocked ports.
  *
- * @param problems the node's confirmed problems
+ * @param problems the node's problems that have lasted long enough to be confirmed
  * @param signs the problems of its disk, state machines or heap to whose thresholds it has recently come close
- * @param heard the nodes whose vitals it receives over at least one port
- * @param heardFully the nodes whose vitals it receives over both ports
- * @param cut the running nodes to which its link is, or recently was, incomplete
+ * @param heard the nodes whose reports it receives over at least one of the two ports
+ * @param heardFully the nodes whose reports it receives over both ports
+ * @param cut the running nodes with which it cannot, or recently could not, exchange reports in both directions over
+ *     both ports
  * @param leaders the leader of each log for which the node has one
  */
 public record Vitals(
