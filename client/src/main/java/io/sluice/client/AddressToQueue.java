@@ -9,10 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the messages that arrive at an event bus address to a queue, and replies with each outcome.
+ * Implements {@link VertxClient#addressToQueue}: it publishes the messages that arrive at a Vert.x event bus address to
+ * a queue. A sender that expects a reply gets the confirm or the rejection as its reply. Other rejections go to the
+ * exception handler of the {@link DurableAddress}.
  *
- * <p><em>Confined to:</em> the client's event loop. On the verticle's own context, Vert.x would unregister the address
- * when undeploying begins, and discard the messages that were sent just before.
+ * <p><em>Confined to:</em> the client's event loop. If the address were registered on the verticle's own context,
+ * Vert.x would unregister it when undeploying begins, and discard the messages that were sent just before.
  */
 final class AddressToQueue {
     private static final long REPORT_MS = 1_000;
@@ -84,7 +86,7 @@ final class AddressToQueue {
         }
     }
 
-    /** Reports the lost messages at most once a second, because a fast sender can lose thousands in that time. */
+    /** Reports the rejected messages at most once a second, because a fast sender can lose thousands in that time. */
     private void reportAndWait() {
         reportDue = unreportedCount > 0;
         report();

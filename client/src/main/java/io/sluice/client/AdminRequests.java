@@ -15,7 +15,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Sends blocking requests to the admin API with a tenant's API key. Safe for any thread. */
+/**
+ * Sends the blocking HTTP requests of a {@link ManagedQueue} to the admin API, with a tenant's API key, and turns error
+ * responses into exceptions. Safe for any thread.
+ */
 final class AdminRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int OK = 200;

@@ -5,7 +5,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Runs a publisher's callbacks in order, and counts those that have returned. The publisher's lock guards the counters.
+ * Runs a publisher's {@link PublishCallback}s in order. It counts the accepted messages and the callbacks that have
+ * returned, so that {@link Publisher#awaitOutcomes} and a close can wait for the callbacks too. The publisher's lock
+ * guards the counters.
  */
 final class CallbackRunner {
     private final Callbacks threads;
@@ -54,7 +56,10 @@ final class CallbackRunner {
         }
     }
 
-    /** Reports the rejection to the client's listener, if the server has stored no message for a while. */
+    /**
+     * Records a throttling rejection, and reports it to the client's listener if no message has had an outcome for a
+     * second since the first one.
+     */
     void reportStall(Reject last) {
         if (stall.shouldReport(System.nanoTime())) {
             threads.error(new SluiceException(last.code(), last.message()));

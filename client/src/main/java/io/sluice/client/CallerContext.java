@@ -14,19 +14,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the Vert.x context of a caller, on which the caller's futures complete and its handlers run. Safe for any
- * thread.
+ * The Vert.x context of the application code that called the Vert.x API of this client. The client works on its own
+ * event loop, and uses this class to complete the caller's futures and run its handlers on the caller's context. Safe
+ * for any thread.
  */
 record CallerContext(Context context) {
     static CallerContext of(Vertx vertx) {
         return new CallerContext(vertx.getOrCreateContext());
     }
 
+    /** Returns the exception for an operation on a context that has ended. */
     static SluiceException ended() {
         return new SluiceException(ErrorCode.UNAVAILABLE, "the verticle was undeployed, or Vert.x was closed");
     }
 
-    /** Returns the root context. Handlers run there, because they outlive the request in which they were set. */
+    /**
+     * Returns the context from which this one was duplicated, or this context if it is no duplicate. Handlers run
+     * there, because a duplicate belongs to one request, and a handler outlives the request in which it was set.
+     */
     CallerContext root() {
         return new CallerContext(VertxRuntime.rootOf(context));
     }
@@ -103,7 +108,12 @@ record CallerContext(Context context) {
         return VertxLifetime.of(context);
     }
 
-    /** As {@link VertxLifetime#atEnd}. The context ends only after it has run the tasks that the hook has queued. */
+    /**
+     * Registers the hooks that close a resource when this context's verticle is undeployed or Vert.x closes, as
+     * {@link VertxLifetime#atEnd} does. The context ends only after it has run the tasks that the hooks have queued.
+     *
+     * @return a task that removes the hooks, or null if the context has ended already
+     */
     @Nullable
     Runnable atEnd(Supplier<CompletableFuture<Void>> beforeVerticlesStop, Supplier<CompletableFuture<Void>> hook) {
         return lifetime().atEnd(() -> afterTasks(beforeVerticlesStop.get()), () -> afterTasks(hook.get()));

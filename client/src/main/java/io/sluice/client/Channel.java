@@ -3,14 +3,15 @@ package io.sluice.client;
 import io.sluice.protocol.frame.GroupPartitions;
 
 /**
- * A part of the client that uses the connection, such as a producer or a consumer. The {@link ClientSession} notifies
- * it when the connection changes. <em>Confined to:</em> the client's event loop.
+ * A part of the client that uses the connection, such as a producer or a consumer. Unlike an AMQP channel, it outlives
+ * the connection: the {@link ClientSession} notifies it of each change, and it restores its own state on the new
+ * connection. <em>Confined to:</em> the client's event loop.
  */
 interface Channel {
     /** Called when a connection is available, for the first time or after a reconnect. */
     void connected(Link link);
 
-    /** Called when the connection is lost. All handles are then invalid. */
+    /** Called when the connection is lost. The numbers that named producers and consumers on it are then invalid. */
     void disconnected();
 
     /** Called when the session has ended, so that no further connection will follow. */
@@ -21,5 +22,6 @@ interface Channel {
         return true;
     }
 
+    /** Called when the server reports which queues of a group have partitions, and how many. */
     default void partitionsChanged(GroupPartitions frame) {}
 }

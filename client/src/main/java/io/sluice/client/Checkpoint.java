@@ -17,15 +17,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text value in a state queue that changes atomically with published messages. A program stores in it how far it has
- * copied some input. The program then publishes that input exactly once, however long it is down.
+ * Stores how far a program has copied some input, atomically with the messages that it has published. With it, the
+ * program publishes that input exactly once, however long it is down. The checkpoint is a text value in a state queue,
+ * which keeps the latest message of each message key. Its id is the message key.
  *
  * <p>One client at a time owns the checkpoint: it has the current value as an unacked message. Each transaction acks
  * that message and publishes the next value. The server therefore refuses the transactions of a former owner.
  *
- * <p>Methods block for up to a minute, not counting the time in which the server delays the client, and throw
- * {@link SluiceException}. After a failure, close the checkpoint and open it again: its value shows whether the last
- * transaction was stored. <em>Confined to:</em> one thread at a time.
+ * <p>Each wait for the server lasts up to a minute, not counting the time in which the server delays the client.
+ * Methods throw {@link SluiceException}. After a failure, unless {@link #isHeld} is true, close the checkpoint and open
+ * it again: its value shows whether the last transaction was stored. <em>Confined to:</em> one thread at a time.
  */
 public final class Checkpoint implements AutoCloseable {
     /** The maximum number of messages in one transaction, not counting the checkpoint's value. */

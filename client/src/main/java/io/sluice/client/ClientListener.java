@@ -16,8 +16,7 @@ public interface ClientListener {
 
     /**
      * Called for an error that no future or exception reports. Examples are a lost connection, a damaged message and a
-     * handler that threw. Another is a server without disk space, to which the client resends messages until it has
-     * space again.
+     * handler that threw. Another is a server without disk space, while the client keeps retrying its messages.
      */
     default void onError(Throwable error) {}
 

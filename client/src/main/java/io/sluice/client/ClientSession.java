@@ -35,16 +35,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages a client's connection. It connects, sends heartbeats, reconnects or moves to another node, matches responses
- * to requests, and notifies the {@link Channel}s of each change.
+ * Manages a client's connection. It connects, sends heartbeats, reconnects, matches responses to requests, and notifies
+ * the producers, consumers and other {@link Channel}s of each change.
  *
- * <p><em>Confined to:</em> the client's event loop, except where a method says otherwise.
+ * <p>The client also <em>moves</em> to another node while its connection is still open: when the server sends GOAWAY,
+ * stops responding, or suggests the node that leads the client's queues. The old connection is closed only once the new
+ * one is open.
+ *
+ * <p><em>Confined to:</em> the client's event loop, except where a method says otherwise. The comment "Any thread"
+ * marks a method that any thread may call.
  */
 final class ClientSession {
     /** The number of half heartbeat intervals without input after which the connection is closed. */
     private static final int MAX_SILENT_TICKS = 5;
 
-    /** The longest interval between two probes of a server that does not respond. */
+    /** The longest interval between two calls of {@link Link#probe}, which detects an unresponsive server. */
     private static final int MAX_PROBE_MS = 500;
 
     private static final long CLOSE_WAIT_MS = 2_000;
@@ -212,8 +217,8 @@ final class ClientSession {
     // Connecting
 
     /**
-     * Starts to connect. The promise completes with the first connection. It fails when every seed has failed once, or
-     * one has refused the credentials.
+     * Starts to connect. The promise completes with the first connection. It fails when every seed, which is a node
+     * address in the client's options, has failed once, or one has refused the credentials.
      */
     Promise<Void> start() {
         onLoop(() -> dial(endpoints.count()));
@@ -406,8 +411,8 @@ final class ClientSession {
     }
 
     /**
-     * Connects to another node, and leaves the current connection only once that has succeeded. If no node accepts
-     * clients, the current node may be the first to serve again.
+     * Connects to another node, and closes the current connection only once that has succeeded. The connection is kept
+     * meanwhile because, if no node accepts clients, the current node may be the first to serve again.
      */
     private void move(Link from) {
         if (link != from || ended != null || closing != null) {
@@ -432,8 +437,9 @@ final class ClientSession {
     }
 
     /**
-     * Moves to the leader that the server suggests, but only if it is a seed, because the application may have reasons
-     * to avoid other addresses. If the move is not possible now, the client stays, and the server repeats its hint.
+     * Moves to the leader that the server suggests, but only if the application has listed it as a seed, because the
+     * application may have reasons to avoid other addresses. If the move is not possible now, the client stays, and the
+     * server sends its hint again later.
      */
     private void follow(LeaderHint hint) {
         Link from = link;

@@ -12,11 +12,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handler behind {@link VertxConsumer#process}. It starts the work on each message, and settles the message by the
- * outcome.
+ * The handler behind {@link VertxConsumer#process}. It calls the application's asynchronous function (the
+ * <em>work</em>) for each message, and acks or nacks the message when the function's future completes.
  *
  * <p>In a queue with order by key, a message waits here until the work on the earlier messages of its message key has
- * ended. It then takes over their slot of the concurrency limit. Safe for any thread.
+ * ended. It then takes over their slot of the concurrency limit. If an earlier message is requeued, the server requeues
+ * the waiting ones too, so they are <em>stale</em> and are dropped here. Safe for any thread.
  */
 final class ConcurrentWork implements Handler<VertxDelivery> {
     private final CallerContext owner;
@@ -110,8 +111,8 @@ final class ConcurrentWork implements Handler<VertxDelivery> {
 
     /**
      * Runs the task that requeues a message, and drops the later messages of its key, which the server requeues with
-     * it. Messages of a newer subscription stay. The lock blocks further deliveries until the stale messages are
-     * marked.
+     * it. Messages that arrived after the consumer subscribed again stay. This runs under the lock, so that no further
+     * message of the key can start before the requeue is recorded.
      */
     private synchronized void requeue(String key, Runnable returning) {
         returning.run();

@@ -16,7 +16,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consumes one queue until it is closed, and continues after reconnects.
+ * Consumes one queue until it is closed, and continues after reconnects. The server pushes messages up to the prefetch,
+ * and the consumer passes them to the application's handler. Create it with {@link SluiceClient#consumer}.
  *
  * <p>After a short loss of the connection, the consumer keeps its unacked messages. After a longer loss it subscribes
  * again, and the server redelivers those messages to any consumer, with a higher delivery count. Safe for any thread.
@@ -38,7 +39,7 @@ public final class Consumer implements AutoCloseable {
     private final Map<Object, CompletableFuture<?>> commits = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> ended;
 
-    /** @param inbox null to call the handler on this consumer's own executor */
+    /** @param inbox buffers the prefetched messages; null to call the handler on this consumer's own executor */
     Consumer(
             ClientSession session,
             String queue,
@@ -66,7 +67,7 @@ public final class Consumer implements AutoCloseable {
         return channel;
     }
 
-    /** Returns whether this consumer can still settle the run's messages. If not, the server redelivers them. */
+    /** Returns whether this consumer can still settle these messages. If not, the server redelivers them. */
     boolean isCheckedOut(DeliveredRun run) {
         return settlements.isCurrent(run.generation());
     }
@@ -76,7 +77,7 @@ public final class Consumer implements AutoCloseable {
         return dispatcher.dispatch(run);
     }
 
-    /** Records that a message has left the inbox. Only queues with order by key need this record. */
+    /** Records that a message has been passed to the handler. Only queues with order by key need this record. */
     void opened(Delivery delivery) {
         if (channel.ordersByKey()) {
             open.add(delivery, count -> channel.exceedsPrefetchTwice(count - 1, 0));
@@ -297,7 +298,10 @@ public final class Consumer implements AutoCloseable {
         return receipt;
     }
 
-    /** As {@link Settlements#applied(long)}, and asks the server not to delay the acks that the receipt waits for. */
+    /**
+     * Returns a future that completes when the server has applied all settlements so far, and asks the server to apply
+     * them without delay.
+     */
     CompletableFuture<Void> applied(long generation) {
         CompletableFuture<Void> receipt = settlements.applied(generation);
         if (settlements.awaitsOnlySentAcks()) {

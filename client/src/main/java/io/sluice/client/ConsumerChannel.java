@@ -25,7 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol side of a consumer. It subscribes, resumes after a reconnect, receives deliveries and sends settlements.
+ * The protocol side of a {@link Consumer}. It subscribes, receives deliveries, and sends acks and nacks. After a
+ * reconnect it tries to <em>resume</em>, which keeps its unacked messages. If the server refuses that, it subscribes
+ * again. That starts a new <em>generation</em>, in which the earlier delivery tags are invalid. The <em>handle</em> is
+ * the number that names the consumer on the current connection.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
@@ -190,8 +193,8 @@ final class ConsumerChannel implements Channel {
     }
 
     /**
-     * Returns whether a refusal is temporary. An exceeded quota is, because for a while the quota still counts this
-     * consumer on its previous node.
+     * Returns whether a refusal is temporary. That includes an exceeded quota, because for a while the quota still
+     * counts this consumer on its previous node.
      */
     private boolean isTemporary(Failure refusal) {
         if (refusal.code() == ErrorCode.QUOTA_EXCEEDED) {
@@ -275,8 +278,8 @@ final class ConsumerChannel implements Channel {
     }
 
     /**
-     * Returns whether the refusal means that an exclusive consumer has taken over, which is worth waiting out. A
-     * subscription with other options is not, because it stays until it is deleted.
+     * Returns whether an exclusive consumer has taken over during {@link #stepAside}, so that a later retry can
+     * succeed. Returns false if the subscription exists with other options, because that lasts until it is deleted.
      */
     private boolean awaitsPlace(Failure refusal) {
         if (!aside
@@ -404,7 +407,10 @@ final class ConsumerChannel implements Channel {
                 frame.partition()));
     }
 
-    /** Stores the partition of some tags for a resume, because the node may fail before it has logged that mapping. */
+    /**
+     * Stores which partition some delivery tags belong to. A resume sends this mapping, because the node may fail
+     * before it has appended the mapping to the Raft log.
+     */
     private void note(PartitionTags tags) {
         received = received == null ? new ArrayDeque<>() : received;
         if (received.size() == PartitionTags.MAX_COUNT) {

@@ -31,9 +31,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a client's requests about scheduled and prepared messages: decisions, lists and checks. It retries each request
- * after a lost connection or a retryable refusal, until the request has a response, its future is cancelled, or the
- * client ends. That is safe, because a retried decision has the token of the first attempt, and gets the same outcome.
+ * Sends a client's requests about <em>deferred</em> messages, which are stored but have not entered their queue: a
+ * scheduled message waits for its time, and a prepared message for a commit. A <em>decision</em> cancels, commits or
+ * rolls back such a message. A <em>list</em> reads one page of them. A <em>check</em> fetches the overdue prepared
+ * messages for a {@link PreparedChecker}.
+ *
+ * <p>Each request is retried after a lost connection or a retryable refusal, until it has a response, its future is
+ * cancelled, or the client ends. A retried decision carries the random token of the first attempt, so it gets the same
+ * outcome.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A scheduled or prepared message that has not entered its queue yet.
+ * A message that is stored but has not entered its queue yet. A <em>scheduled</em> message waits for its time. A
+ * <em>prepared</em> message waits for a commit, by its publisher or by a {@link PreparedChecker}.
  *
  * @param queue {@code group/queue}
- * @param owner the owner of a prepared message; empty for a scheduled message
+ * @param owner the name of the checkers that are responsible for a prepared message; empty for a scheduled message
  * @param body the decompressed body
  * @param key the message key, or an empty string
  * @param storedMs when the message was scheduled or prepared, by the server's clock

@@ -5,12 +5,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive messages that the server delivered in one frame, with their delivery metadata.
+ * A <em>run</em>: messages with consecutive delivery tags that the server delivered in one frame, still encoded, with
+ * their delivery metadata.
  *
- * @param generation the generation of the subscription under which they were delivered
- * @param settledFrames the number of this consumer's last settlement frame, counted over all handles, that the server
- *     had applied when it dispatched these messages
- * @param deadLetter the origin of dead letters; null for other messages
+ * @param generation a number that increases whenever the consumer subscribes again; tags are valid only within it
+ * @param settledFrames how many of this consumer's ACK and NACK frames, counted over all connections, the server had
+ *     applied when it dispatched these messages
+ * @param deadLetter the queue that dead letters came from, and the reason; null for other messages
  * @param messages the encoded messages, from position 0
  * @param firstOffset the offset of the first message in its stream; 0 for other queue types
  */

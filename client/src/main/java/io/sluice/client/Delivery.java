@@ -212,7 +212,7 @@ public final class Delivery {
         return consumer.isCheckedOut(run) && !withdrawn;
     }
 
-    /** Marks that the message has left the inbox, but waits for the work on an earlier message of its message key. */
+    /** Marks that the message waits in {@link ConcurrentWork} for an earlier message of its message key. */
     synchronized void waitForKey() {
         waitsForKey = true;
     }
@@ -234,12 +234,14 @@ public final class Delivery {
         return consumer.applied(run.generation());
     }
 
-    /** Returns the generation of the subscription to which the tag belongs. */
+    /** Returns the number that increases whenever the consumer subscribes again, as of this delivery. */
     long generation() {
         return run.generation();
     }
 
-    /** See {@link DeliveredRun}. */
+    /**
+     * Returns how many of the consumer's ACK and NACK frames the server had applied when it dispatched this message.
+     */
     long settledFrames() {
         return run.settledFrames();
     }

@@ -9,13 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inbox of a {@link VertxConsumer}. It passes messages to a Vert.x context one by one, as far as there is demand.
+ * Buffers the prefetched messages of a {@link VertxConsumer}, and passes them to its handler one by one, on the
+ * application's Vert.x context. It implements the stream's flow control: <em>demand</em> is the number of messages that
+ * the application has requested with {@code fetch} or {@code resume}.
  *
- * <p>Messages are buffered before they reach the {@link HandlerRunner}. So the runner can still determine which
- * messages no handler has started, and which were requeued with an earlier message of their key.
+ * <p>A message goes through the {@link HandlerRunner} only when it leaves this buffer. So the runner can still
+ * determine which messages no handler has started, and which the server has requeued with an earlier message of their
+ * key.
  *
- * <p><em>Invariants:</em> at most three times the prefetch is buffered. One handler call runs at a time, even if a
- * virtual thread suspends it. Safe for any thread.
+ * <p><em>Invariants:</em> deliveries are stopped once twice the prefetch is buffered, so the buffer stays within about
+ * three times the prefetch. One handler call runs at a time, even if a virtual thread suspends it. Safe for any thread.
  */
 final class DeliveryFlow implements Inbox {
     /** After dispatching for this long, the flow yields to the other tasks of the context. */
@@ -42,8 +45,8 @@ final class DeliveryFlow implements Inbox {
     private int waitingCount;
     private long waitingBytes;
     /**
-     * Whether the buffer has reached twice the prefetch. This happens with a server before format 6, which requeues
-     * messages without notice and sends others in their place.
+     * Whether the buffer has reached twice the prefetch. This happens with a server older than format version 6, which
+     * requeues messages without notice and sends others in their place.
      */
     private boolean overfull;
     /** True from {@link #pauseIfBusy} until the handler can accept a message. */
@@ -116,7 +119,10 @@ final class DeliveryFlow implements Inbox {
         }
     }
 
-    /** As {@link ConsumerChannel#stepAside}. */
+    /**
+     * Unsubscribes until the limit is raised, so that another consumer can take over:
+     * {@link ConsumerChannel#stepAside}.
+     */
     void stepAside(Handler<SluiceException> placeTaken) {
         session.onLoop(() -> consumer.channel().stepAside(placeTaken::handle));
     }
@@ -174,6 +180,7 @@ final class DeliveryFlow implements Inbox {
         wake();
     }
 
+    /** Changes the number of messages whose asynchronous work is in progress. */
     synchronized void busy(int change) {
         busyCount += change;
         wake();

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to nodes: it connects over TCP or TLS, sends CONNECT, and waits for the response. <em>Confined
- * to:</em> the client's event loop.
+ * Opens a client's connections to nodes, for {@link ClientSession}. It connects over TCP or TLS, sends CONNECT with the
+ * credentials, and waits for the response. <em>Confined to:</em> the client's event loop.
  */
 final class Dialer {
     private static final long FEATURES = Features.SETTLED

@@ -11,10 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes delivered messages to the application's handler. It validates them, calls the handler, and requeues those that
- * are damaged or whose handler threw.
+ * Passes a consumer's messages from its {@link Inbox} to the application's handler. It receives them as <em>runs</em>,
+ * which are the messages of one frame. It validates them, calls the handler, and requeues those that are damaged or
+ * whose handler threw. It also records the last message that a handler has started, so that a stop or an ack timeout
+ * can release the others without counting a failure.
  *
- * <p><em>Confined to:</em> the consumer's serial executor, except where a method says otherwise.
+ * <p><em>Confined to:</em> the consumer's serial executor, or the Vert.x context of a {@link VertxConsumer}, except
+ * where a method says otherwise.
  */
 final class HandlerRunner {
     private final Consumer consumer;
@@ -26,7 +29,10 @@ final class HandlerRunner {
     private boolean stopped;
     private Begun begun = new Begun(0, 0);
 
-    /** The last message that a handler has started. Each subscription is a new generation, with its own tags. */
+    /**
+     * The delivery tag of the last message that a handler has started. Tags restart whenever the consumer subscribes
+     * again, and the generation counts those restarts.
+     */
     record Begun(long generation, long tag) {}
 
     /** When a handler may start a message: now, after a reconnect, or never. */
@@ -82,7 +88,7 @@ final class HandlerRunner {
         return begun;
     }
 
-    /** Returns whether the message has left the inbox. Any thread. */
+    /** Returns whether a handler has started the message, or {@link #withdraw} has taken it. Any thread. */
     synchronized boolean hasBegun(long generation, long tag) {
         return begun.generation() == generation && tag <= begun.tag();
     }

@@ -17,10 +17,15 @@ import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
 /**
- * One TCP connection to a node. It encodes and decodes frames, and tracks whether the server still responds.
+ * One TCP connection from the client to a node. It encodes and decodes frames, and tracks whether the client should
+ * switch to another node.
  *
- * <p>Small frames that are sent in one pass of the event loop are combined into one write. <em>Confined to:</em> the
- * client's event loop.
+ * <p>Two timers of {@link ClientSession} watch the server. {@link #tick} closes the connection after about three
+ * heartbeat intervals of silence. {@link #probe} detects an unresponsive server sooner, but only marks the connection
+ * as {@linkplain #isToBeLeft to be left}.
+ *
+ * <p>Small frames that are sent in one iteration of the event loop are combined into one write. <em>Confined to:</em>
+ * the client's event loop.
  */
 final class Link {
     private static final int OUT_BYTES = 1024;
@@ -107,7 +112,10 @@ final class Link {
         };
     }
 
-    /** Returns whether the connection has carried requests, replies or transactions, which a move could make fail. */
+    /**
+     * Returns whether the connection has carried request-reply traffic or transactions. Switching nodes could make
+     * those fail, so the client then ignores the server's suggestion to switch to the leader.
+     */
     boolean isPinned() {
         return pinned;
     }
@@ -157,9 +165,9 @@ final class Link {
     }
 
     /**
-     * Records that the server has sent GOAWAY.
+     * Records that the server has sent GOAWAY, which asks the client to switch to another node.
      *
-     * @param otherCount the number of attempts that reach all other servers
+     * @param otherCount the number of connection attempts that it takes to try all other nodes
      */
     void dismissed(int otherCount) {
         dismissed = true;

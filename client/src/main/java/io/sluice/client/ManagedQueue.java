@@ -29,7 +29,10 @@ public final class ManagedQueue {
         READY,
         DELAYED,
         UNACKED,
-        /** The oldest ready message of each lane, in a queue with {@code fairBy} or {@code priority}. */
+        /**
+         * The oldest ready message of each fairness key or priority, in a queue with {@code fairBy} or
+         * {@code priority}.
+         */
         LANES
     }
 
@@ -91,7 +94,10 @@ public final class ManagedQueue {
                 Objects.requireNonNullElse(page.getLong("next"), 0L));
     }
 
-    /** Starts a redrive, which continues in the server. Returns the number of messages that it will move. */
+    /**
+     * Starts a redrive, which moves dead letters back to their queue or to another one, and continues in the server.
+     * Returns the number of messages that it will move.
+     */
     public long redrive(RedriveOptions options) {
         return begin(new JsonObject(), options);
     }

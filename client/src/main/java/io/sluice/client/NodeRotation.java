@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the node that the client tries next. The nodes that a GOAWAY has suggested come first. Then it rotates
- * through all known nodes: the seeds, followed by the nodes that servers have announced.
+ * Chooses the node to which the client tries to connect next. The nodes that a server has suggested when it
+ * disconnected the client (GOAWAY) come first. Then it rotates through all known nodes: the <em>seeds</em>, which the
+ * application has configured, followed by the nodes that servers have announced.
  */
 final class NodeRotation {
     private final Deque<NodeAddress> preferred = new ArrayDeque<>();

@@ -6,9 +6,12 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the messages of a queue with order by key that have left the inbox and are not settled. If one of them times
- * out, the client needs its message key, because the later messages of that key are requeued with it. Safe for any
- * thread.
+ * Tracks the messages that a consumer has passed to its handler and that are not yet acked or nacked, in a queue with
+ * order by key. The server reports an ack timeout only by the delivery tag. The client needs that message's key,
+ * because the later messages of the key are requeued with it.
+ *
+ * <p>Tags restart whenever the consumer subscribes again, so only those of the latest <em>generation</em> are tracked.
+ * Safe for any thread.
  */
 final class OpenDeliveries {
     private final TreeMap<Long, Delivery> byTag = new TreeMap<>();
@@ -45,8 +48,8 @@ final class OpenDeliveries {
     }
 
     /**
-     * Removes and returns the message that has timed out, which is the oldest unacked one on the server. Also withdraws
-     * the later messages of its key. Returns null if the message is settled.
+     * Removes and returns the message that has timed out, which is the oldest unacked one on the server. Also marks the
+     * later messages of its key as requeued. Returns null if the message is settled.
      */
     synchronized @Nullable Delivery takeOldest(long ofGeneration, long tag) {
         Delivery oldest = ofGeneration == generation ? byTag.get(tag) : null;

@@ -11,12 +11,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tracks the publishers, consumers, addresses and checkers that verticles open on one client, and closes them in order.
- * A stream is tracked from the moment at which it is requested.
+ * Tracks the publishers, consumers, addresses and checkers that verticles open on one {@link VertxClient}, and closes
+ * them in order. All of these are called <em>streams</em> here. A stream is tracked from the moment at which it is
+ * requested, even before it is open.
  *
- * <p>Vert.x runs all close hooks of a verticle at once. This class closes the <em>sources</em> (the streams that
- * deliver work) first, because the work that they finish may publish. Sources that were opened outside verticles close
- * before a closing Vert.x undeploys its verticles, which may do their work. Safe for any thread.
+ * <p>Vert.x runs all close hooks of a verticle at once. This class closes the <em>sources</em>, which are the streams
+ * that deliver messages to the application, before the publishers, because the last handlers may still publish. When
+ * Vert.x closes, the sources that were opened outside verticles close before the verticles are undeployed, because
+ * verticles may be processing their messages. Safe for any thread.
  */
 final class OpenStreams {
     enum Kind {

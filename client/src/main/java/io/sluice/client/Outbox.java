@@ -11,11 +11,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a producer's messages that have no outcome yet. It assigns their sequence numbers, keeps their callbacks in a
- * ring, and groups them into batches within the server's credit.
+ * A producer's window: it stores the messages that have no <em>outcome</em> (a confirm or a rejection) yet, so that
+ * they can be retransmitted after a reconnect. It assigns their sequence numbers, keeps their callbacks in a ring
+ * buffer, and groups them into batches. It releases batches only within the <em>credit</em>, which is the amount of
+ * data that the server allows the producer to send.
  *
- * <p>Batching needs no timer. A batch that is not full is sent at once while few frames are in flight. Otherwise it
- * keeps filling until an outcome arrives. So latency is lowest under a light load, and batches grow under a heavy one.
+ * <p>Batching needs no timer here. A batch that is not full is sent at once while few frames are in flight. Otherwise
+ * it keeps filling until an outcome arrives. So latency is lowest under a light load, and batches grow under a heavy
+ * one.
  *
  * <p><em>Invariants:</em> the sequence numbers from {@code lowest} to {@code next - 1} are in the ring. Each is in
  * exactly one of {@code sent}, {@code waiting} and {@code forming}, in this order. <em>Confined to:</em> the
@@ -36,7 +39,7 @@ final class Outbox {
     private final Deque<PublishBatch> sent = new ArrayDeque<>();
     /**
      * The latest batches of {@code sent}, which count as frames in flight. Older batches stop counting, because a
-     * forwarded message may stay without an outcome for long.
+     * message that the server forwards to an unavailable partition may stay without an outcome for long.
      */
     private final Deque<PublishBatch> inFlight = new ArrayDeque<>();
 
@@ -204,12 +207,12 @@ final class Outbox {
         long credit = creditLimit - creditUsed;
         PublishBatch first = batch;
         if (batch.cost() > credit) {
-            int count = batch.isWhole() ? 0 : batch.countWithin(credit);
+            int count = batch.isAtomic() ? 0 : batch.countWithin(credit);
             if (count == 0 && (credit <= 0 || !sent.isEmpty())) {
                 waiting.addFirst(batch);
                 return null;
             }
-            long last = batch.isWhole() ? batch.lastSequence() : batch.firstSequence() + Math.max(1, count) - 1;
+            long last = batch.isAtomic() ? batch.lastSequence() : batch.firstSequence() + Math.max(1, count) - 1;
             if (last < batch.lastSequence()) {
                 first = batch.slice(batch.firstSequence(), last);
                 waiting.addFirst(batch.slice(last + 1, batch.lastSequence()));
@@ -259,7 +262,7 @@ final class Outbox {
     void setAside(long first, long last, DueCallbacks refused) {
         for (PublishBatch batch : List.copyOf(sent)) {
             long to = Math.min(last, batch.lastSequence());
-            if (batch.isWhole() && to >= first) {
+            if (batch.isAtomic() && to >= first) {
                 complete(Math.max(first, batch.firstSequence()), to, refused);
                 continue;
             }
@@ -299,7 +302,7 @@ final class Outbox {
         }
     }
 
-    /** Queues the sent batches to be sent again in order, because the connection or the handle is gone. */
+    /** Queues the sent batches for retransmission in order, because the connection or the server's producer is gone. */
     void disconnected() {
         for (PublishBatch batch = sent.pollLast(); batch != null; batch = sent.pollLast()) {
             waiting.addFirst(batch);
@@ -309,8 +312,9 @@ final class Outbox {
     }
 
     /**
-     * Continues under a new handle. All batches from the first one without an outcome are sent again, with the same
-     * sequence numbers and without a gap. The server responds to known sequence numbers with their recorded outcomes.
+     * Continues after the producer was reopened on the server. All batches from the first one without an outcome are
+     * retransmitted, with the same sequence numbers and without a gap. The server responds to known sequence numbers
+     * with their recorded outcomes.
      */
     Reopened reopened(long lastSequence, long newCreditLimit) {
         creditUsed = 0;
@@ -346,7 +350,7 @@ final class Outbox {
         for (PublishBatch batch : waiting) {
             for (long sequence = batch.firstSequence(); sequence <= batch.lastSequence(); sequence++) {
                 PublishCallback callback = sequence < lowest ? null : ring[index(sequence)];
-                if (callback != null && !batch.isWhole() && (lowestNotStored || sequence > everSentThrough)) {
+                if (callback != null && !batch.isAtomic() && (lowestNotStored || sequence > everSentThrough)) {
                     retries.add(new Retry(batch.queueOf(sequence), batch.message(sequence), callback));
                 } else if (callback != null) {
                     unknown.add(callback, sequence);

@@ -11,9 +11,10 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Routes a publisher's messages directly to their partitions, through one producer for each partition.
  *
- * <p>A message can also go to the queue's <em>plain name</em> through the home group's producer, and the server then
- * forwards it to its partition. A direct message could overtake a forwarded one. So a queue that was used by its plain
- * name keeps that route until it gets more partitions. Safe for any thread.
+ * <p>A message can also be sent under the queue's <em>plain name</em>, without a partition, through the publisher's
+ * first producer (the <em>home</em> producer). The server then forwards it to its partition. A direct message could
+ * overtake a forwarded one. So a queue that was used by its plain name keeps that route until it gets more partitions.
+ * Safe for any thread.
  */
 final class PartitionChannels {
     /** The maximum number of messages without a message key that go to one partition while its batch fills. */
@@ -79,8 +80,8 @@ final class PartitionChannels {
     }
 
     /**
-     * Chooses the partition of a message without a message key. The choice is random, because a shared counter could
-     * fall in step with a program that alternates between queues.
+     * Chooses the partition of a message without a message key. The choice is random. With a round-robin counter for
+     * all queues, a program that alternates between queues could always hit the same partitions of each.
      */
     private int inTurn(Partitioner partitioner) {
         ProducerChannel last = channels.get(Math.floorMod(turn, partitioner.count()));
@@ -95,8 +96,8 @@ final class PartitionChannels {
     }
 
     /**
-     * Keeps the order around a transaction, which always uses the plain name. The transaction waits for the earlier
-     * direct messages, and all later messages use the plain name too.
+     * Keeps the order around a transaction, which always uses the plain name. If it publishes to a queue that is
+     * reached directly, it waits for the earlier direct messages, and all later messages use the plain name too.
      */
     synchronized void beforeCommit(Transaction.Content content) {
         String prefix = group + "/";

@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
  * The number of unacked messages that a consumer requests. It is either fixed by the application, or adapts to the
  * speed of the handler.
  *
- * <p>An adaptive count starts low. It doubles whenever that many messages arrive within a tenth of a second or within
- * two round trips, because as many must have been acked. So a fast handler never waits for the server, however distant
- * or busy the server is. A slow handler does not buffer messages that other consumers could process.
+ * <p>An adaptive count starts at 100, and never decreases. It doubles, up to 10,000, whenever that many messages arrive
+ * within a tenth of a second or within two round trips. The server sends new messages only as earlier ones are acked,
+ * so such a rate shows a fast handler. A fast handler thus gets enough messages to bridge the round trip, and a slow
+ * one does not buffer messages that other consumers could process.
  *
  * <p><em>Confined to:</em> the event loop.
  */

@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Commits or rolls back the prepared messages that their producer has left undecided, for example because it crashed.
- * The checker polls for the overdue messages of one owner in one group, and calls a callback for each, one at a time.
+ * Commits or rolls back the prepared messages that their producer has left undecided, for example because it crashed. A
+ * {@linkplain Publisher#prepare prepared} message enters its queue only when it is committed, which the producer does
+ * after its own database transaction. Each such message names an <em>owner</em>. The checker polls for the overdue
+ * messages of one owner in one queue group, and calls a callback for each, one at a time.
  *
  * <p>It receives only messages that were prepared with the same API key. It continues after lost connections, refusals
  * and failures of the callback, which it reports to the {@link ClientListener}. Safe for any thread.

@@ -18,10 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol side of a publisher. It opens the producer on each connection, sends batches, and receives outcomes.
+ * The protocol side of a {@link Publisher}. It opens a <em>producer</em> on the server, sends batches, and receives
+ * their <em>outcomes</em>, which are confirms and rejections. The <em>handle</em> is the number that names the producer
+ * on the current connection. A publisher has one <em>home</em> producer for its queue group, and may have one more for
+ * each partition ({@link PartitionChannels}).
  *
- * <p>After it loses the connection or the handle, it reopens the producer under the same name, and resends the messages
- * without an outcome. <em>Confined to:</em> the event loop, except where a method says otherwise.
+ * <p>After it loses the connection or the handle, it reopens the producer under the same name, and retransmits the
+ * messages without an outcome. The server recognizes duplicates by their sequence numbers. <em>Confined to:</em> the
+ * event loop, except where a method says otherwise.
  */
 final class ProducerChannel implements Channel {
     private static final long MIN_REOPEN_MS = 50;
@@ -132,15 +136,16 @@ final class ProducerChannel implements Channel {
     }
 
     /**
-     * Updates the direct routes to partitions. A named producer has a single series of sequence numbers, so it always
-     * uses the queue's plain name.
+     * Updates the direct routes to partitions. A producer that the application has named has a single series of
+     * sequence numbers, so it never uses them, and the server forwards its messages.
      */
     @Override
     public void partitionsChanged(GroupPartitions frame) {
         if (frame.group().equals(group) && options.producerName().isEmpty()) {
             receivedPartitions = true;
             if (partitions.learn(frame.queues()) && !begun) {
-                // Do not wait long for the home group, because the shard of partition 0 may be unavailable.
+                // Do not wait long for the home producer to open. It is in the shard of partition 0, which may be
+                // unavailable while the other partitions work.
                 session.later(HOME_WAIT_MS, this::beginEarly);
             }
         }
@@ -206,7 +211,8 @@ final class ProducerChannel implements Channel {
             return;
         }
         long oldestNow = buffer.withOutbox(Outbox::oldestSent);
-        // Do not reopen during a hold, because throttled messages would lose their position in the server's queue.
+        // Do not reopen while the server throttles this client, because the messages would lose their position among
+        // those that wait on the server.
         if (oldestNow >= 0
                 && oldestNow == oldest
                 && handle >= 0
@@ -326,8 +332,8 @@ final class ProducerChannel implements Channel {
     }
 
     /**
-     * Reopens the producer and resends its messages, after a rejection that did not use up their sequence numbers.
-     * Frames for the old handle are ignored.
+     * Reopens the producer and retransmits its messages, after a rejection that did not use up their sequence numbers,
+     * or after an outcome timeout. Frames for the old handle are ignored.
      */
     private void startOver(int waitMs) {
         Link on = link;

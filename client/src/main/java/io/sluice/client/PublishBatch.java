@@ -12,8 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded messages of one PUBLISH frame, which have consecutive sequence numbers. The batch is kept until each
- * message has an outcome.
+ * The encoded messages of one PUBLISH frame, which have consecutive sequence numbers. The {@link Outbox} keeps the
+ * batch until each message is confirmed or rejected, so that it can be retransmitted. A <em>section</em> is a series of
+ * adjacent messages for one queue.
+ *
+ * <p>The batch of a {@link Transaction} is <em>atomic</em>: it is never split, and may also ack received messages.
  *
  * <p><em>Confined to:</em> the publisher's lock while the batch is filled. It does not change afterwards.
  */
@@ -54,7 +57,7 @@ final class PublishBatch {
         this.receipts = receipts;
     }
 
-    boolean isWhole() {
+    boolean isAtomic() {
         return receipts != null;
     }
 
@@ -66,7 +69,9 @@ final class PublishBatch {
         return firstSequence + count() - 1;
     }
 
-    /** Returns how many sequence numbers the batch uses. A transaction uses one. */
+    /**
+     * Returns how many sequence numbers the batch uses. A {@link Publish#TRANSACTION} uses one for all its messages.
+     */
     int count() {
         return deliveries == null ? count : 1;
     }
@@ -75,7 +80,7 @@ final class PublishBatch {
         return body.readableBytes();
     }
 
-    /** Returns how much publish credit the batch uses. */
+    /** Returns how much the batch counts towards the amount of data that the server allows the producer to send. */
     long cost() {
         return PublishCredit.cost(bytes(), Math.max(1, count));
     }
@@ -84,6 +89,7 @@ final class PublishBatch {
         return body;
     }
 
+    /** Returns whether a further message fits into the batch. An empty batch takes any message. */
     boolean takes(String queue, int messageBytes, int maxCount, int maxBytes) {
         if (count == 0) {
             return true;
@@ -122,7 +128,7 @@ final class PublishBatch {
 
     Publish frame(int handle, int flags) {
         List<byte[]> acks = receipts == null ? List.of() : receipts;
-        int all = isWhole() ? flags | Publish.ATOMIC : flags;
+        int all = isAtomic() ? flags | Publish.ATOMIC : flags;
         if (deliveries != null) { // Handles change with each connection.
             List<TagSettlement> settlements =
                     deliveries.stream().map(DeliveryBatch::asAck).toList();

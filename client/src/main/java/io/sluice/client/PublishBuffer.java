@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a producer's {@link Outbox} safe for any thread. It accepts the application's messages, blocks publishing
- * threads while the window is full, and lets callers wait for outcomes.
+ * threads while too many messages have no <em>outcome</em> (a confirm or a rejection), and lets callers wait for the
+ * outcomes.
  *
- * <p><em>Invariants:</em> the outbox is used only under the lock. The buffers of a publisher's partitions share the
- * lock and the callback runner of its <em>home</em> buffer, which takes the messages for plain queue names.
+ * <p>A publisher has one <em>home</em> buffer, and one more buffer for each partition to which it sends directly
+ * ({@link PartitionChannels}). <em>Invariants:</em> the outbox is used only under the lock. All buffers of a publisher
+ * share the lock and the callback runner of the home buffer.
  */
 final class PublishBuffer {
     private static final long STALLED_NS = 1_000_000_000L;
@@ -105,7 +107,8 @@ final class PublishBuffer {
     }
 
     /**
-     * Wraps a callback so that it reports one count over all partitions, each of which has its own sequence numbers.
+     * Wraps a callback so that it reports the message's number within the whole publisher. The sequence numbers
+     * themselves would repeat, because each partition has its own.
      */
     private PublishCallback numbered(PublishCallback callback, int count) {
         if (home.partitions.isEmpty()) {
@@ -118,6 +121,7 @@ final class PublishBuffer {
         return (sequence, rejection) -> callback.onOutcome(number, rejection);
     }
 
+    /** Returns whether this partition has had pending messages, but no outcome, for more than a second. */
     boolean isStalled() {
         long sinceNs = busySinceNs;
         return sinceNs != 0 && System.nanoTime() - sinceNs > STALLED_NS;

@@ -20,12 +20,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes messages to the queues of one group, in order. Each message is stored exactly once, as long as this object
- * lives.
+ * Publishes messages to the queues of one queue group, in order. It retransmits unconfirmed messages after a reconnect,
+ * and the server drops the duplicates, so each confirmed message is stored exactly once. A message's <em>outcome</em>
+ * is its confirm or its rejection, and the <em>window</em> limits the messages that have none yet.
  *
  * <p><em>Invariants:</em> every accepted message gets one outcome. Outcomes arrive in the order of the sequence
- * numbers, unless some messages are rejected. A reconnect neither loses nor duplicates a message. In a queue with
- * partitions, messages and outcomes keep their order for each message key. Safe for any thread.
+ * numbers, unless some messages are rejected. In a queue with partitions, messages and outcomes keep their order for
+ * each message key. Safe for any thread.
  */
 public final class Publisher implements AutoCloseable {
     private static final long CLOSE_WAIT_MS = 30_000;
@@ -119,7 +120,10 @@ public final class Publisher implements AutoCloseable {
         return UUID.randomUUID().toString();
     }
 
-    /** Publishes a deferred message. It waits in the home group, so it is sent there whatever its partition is. */
+    /**
+     * Publishes a scheduled or prepared message. The server keeps such messages with partition 0 until they are due, so
+     * this never sends one directly to its partition.
+     */
     void defer(String queue, Message message, Deferral deferral, PublishCallback callback) {
         Message toSend = compressed(message);
         String problem = deferral.problem();

@@ -15,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a client's pull receives, and repeats those without a response after a reconnect.
+ * Sends the pull requests of a client's {@link Receiver}s, and retries those without a response after a reconnect. One
+ * call of {@code receive} may take several requests.
  *
- * <p>A lease begins on the server, at some time after the request. So a response that took longer than the lease may
- * contain messages that other clients have by now. Such messages are released. To make that rare, one request waits for
- * at most three quarters of a lease.
+ * <p>Pulled messages are <em>leased</em>: unless they are settled in time, they return to the queue. A lease begins on
+ * the server, at some time after the request. So a response that took longer than the lease may contain messages that
+ * other clients have by now. Such messages are released. To make that rare, one request waits for at most three
+ * quarters of the lease, where a lease counts as at least 2 s.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
@@ -31,7 +33,7 @@ final class PullChannel implements Channel {
 
     private final ClientSession session;
     private final ReceiptChannel receipts;
-    private final ReceivedMessages messages;
+    private final ReceivedMessageDecoder messages;
     private final Set<PendingReceive> pending = new LinkedHashSet<>();
     private @Nullable Link link;
     private @Nullable SluiceException end;
@@ -72,7 +74,7 @@ final class PullChannel implements Channel {
     PullChannel(ClientSession session, ReceiptChannel receipts) {
         this.session = session;
         this.receipts = receipts;
-        this.messages = new ReceivedMessages(session, receipts);
+        this.messages = new ReceivedMessageDecoder(session, receipts);
     }
 
     /** Any thread. */
@@ -80,7 +82,7 @@ final class PullChannel implements Channel {
         return session.isLoop();
     }
 
-    /** Starts a pull receive. Any thread. */
+    /** Starts to pull messages, and returns a future of them. Any thread. */
     CompletableFuture<List<ReceivedMessage>> receive(
             String queue, SubscriptionSpec subscription, int maxMessages, long waitMs, int leaseMs) {
         Receive parameters =

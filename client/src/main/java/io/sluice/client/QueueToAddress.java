@@ -19,8 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the messages of a queue to an event bus address as requests, and settles them by the replies. While the address
- * has no handler, it stops consuming, and retries with one message after a back-off.
+ * Implements {@link VertxClient#queueToAddress}: it sends the messages of a queue to a Vert.x event bus address as
+ * requests. A reply acks the message, and a failure or a timeout nacks it. If the queue's message is a request itself,
+ * the reply is forwarded to its sender.
+ *
+ * <p>While the address has no handler, this class stops consuming, so that the messages stay in the queue. After each
+ * back-off, it tries again with one message.
  *
  * <p><em>Confined to:</em> the context that opened it.
  */
@@ -31,7 +35,8 @@ final class QueueToAddress {
     private static final long MIN_REST_MS = 100;
     private static final long MAX_REST_MS = 5_000;
     /**
-     * How long other consumers have to take a request, before its sender is sent the failure of the missing handler.
+     * How long other consumers may take over a request while this address has no handler. After that, the request's
+     * sender gets a failure.
      */
     private static final long NO_HANDLER_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -130,7 +135,7 @@ final class QueueToAddress {
 
     /**
      * Handles a missing handler. It first retries briefly, because a verticle may be about to register. Then it
-     * releases the message, so that the queue's ack timeout does not expire.
+     * releases the message, because keeping it would run into the queue's ack timeout.
      */
     private void noHandler(VertxDelivery message, ReplyException failure, long retryMs, Promise<Void> settled) {
         if (state == State.FLOWING && retryMs <= MAX_RETRY_MS) {
@@ -156,8 +161,8 @@ final class QueueToAddress {
     }
 
     /**
-     * Fails a request that has kept coming back for some seconds. The delivery count cannot show whether another
-     * consumer has a handler, because each retry raises it.
+     * Sends a failure to the sender of a request that has been redelivered to this address for 5 s, which shows that no
+     * other consumer takes it. The delivery count cannot show that, because each retry here raises it too.
      */
     private void failIfNobodyTakes(VertxDelivery message, ReplyException failure) {
         String sender = message.headers().get(Interchange.REPLY_TO);

@@ -9,13 +9,15 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Settles one message that a {@link Receiver} has received. Any client of the tenant can use the receipt, through any
- * node. After the lease has expired, {@link #ack} still takes effect until another client receives the message.
+ * Acks, nacks or releases (<em>settles</em>) one message that a {@link Receiver} has received. Any client of the tenant
+ * can use the receipt, through any node. After the lease has expired, {@link #ack} still takes effect until another
+ * client receives the message.
  *
  * <p>No method blocks. Each future completes when the settlement is on disk. Its value is {@code false} if the message
- * was settled before, or another client has it. It is also {@code false} if the settlement had to be sent again because
- * the first response was lost with a connection. The future fails with a {@link SluiceException} if the server refuses,
- * or the client is closed. Dependent stages run on the client's event loop and must not block. Safe for any thread.
+ * was settled before, or another client has it. It is also {@code false} if the settlement had to be retransmitted
+ * because the first response was lost with a connection. The future fails with a {@link SluiceException} if the server
+ * refuses, or the client is closed. Dependent stages run on the client's event loop and must not block. Safe for any
+ * thread.
  */
 public final class Receipt {
     private final ReceiptChannel channel;

@@ -15,9 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the settlements of pulled messages, by their receipts. Settlements from one pass of the event loop are sent
- * together, and those without a response are resent on the next connection. It also renews the leases of the messages
- * that a pending transaction acks.
+ * Sends the <em>settlements</em> (acks, nacks, releases and lease extensions) of the messages that a {@link Receiver}
+ * has pulled. Each names its message by a {@link Receipt}. Settlements from one iteration of the event loop are
+ * batched, and those without a response are retransmitted on the next connection.
+ *
+ * <p>It also renews the leases of the messages that a pending transaction acks. Otherwise a throttled transaction could
+ * lose them to another client, and fail.
  *
  * <p><em>Confined to:</em> the event loop, except where a method says otherwise.
  */
@@ -33,7 +36,7 @@ final class ReceiptChannel implements Channel {
     private final ClientSession session;
     private final Set<Batch> open = new LinkedHashSet<>();
     private final List<CompletableFuture<Void>> awaitingEnd = new ArrayList<>();
-    /** The committed transactions that wait for their first renewal. */
+    /** The transactions that were sent for commit, and wait for the first renewal of their leases. */
     private final List<Commit> commits = new ArrayList<>();
 
     private List<Decision> gathered = new ArrayList<>();

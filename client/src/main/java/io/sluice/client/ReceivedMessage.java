@@ -5,14 +5,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that a {@link Receiver} has received. It is leased to the application, which settles it with the receipt.
+ * A message that a {@link Receiver} has received. It is leased to the application, which must ack, nack or release it
+ * with the receipt before the lease expires.
  *
  * @param body the decompressed body
  * @param key the message key, or an empty string
  * @param deliveryCount how often the message has been delivered, which is 1 for the first delivery
  * @param timestampMs when the message was published, by the server's clock
  * @param firstDeliveredMs when a receiver first received the message
- * @param deadLetter the origin of a dead letter and the reason; null for other messages
+ * @param deadLetter the queue that a dead letter came from, and the reason; null for other messages
  * @param offset the offset of the message in its stream, starting at 1; 0 for other queue types
  */
 public record ReceivedMessage(

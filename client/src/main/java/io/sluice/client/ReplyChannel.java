@@ -22,8 +22,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements request and reply for a client. It opens the client's reply address, collects the replies to its requests,
- * and sends its own replies.
+ * Implements request and reply for a client. A request is a published message whose header {@code reply-to} contains
+ * the client's <em>reply address</em>. The server sends replies to that address directly over the connection, without a
+ * queue. This class obtains the address, collects the replies to the client's requests, and sends the client's own
+ * replies.
  *
  * <p>A reply address ends with its connection, so the requests that were already published then fail. The other
  * requests wait for the next connection. <em>Confined to:</em> the event loop, except where a method says otherwise.
@@ -37,7 +39,9 @@ final class ReplyChannel implements Channel {
     private static final int UNTRACKED = Integer.MAX_VALUE;
 
     private static final int MAX_WATCHED = 1_024;
-    /** The number of request ids below {@link #UNTRACKED} that watched replies use in rotation. */
+    /**
+     * The number of request ids below {@link #UNTRACKED} that replies with an {@link OversizeHandler} use in rotation.
+     */
     private static final int WATCHED_IDS = 1 << 20;
 
     private final ClientSession session;
@@ -85,7 +89,7 @@ final class ReplyChannel implements Channel {
     /**
      * Sends a request, and returns a future of up to {@code count} replies. Any thread.
      *
-     * @param patient see {@link Publisher#requestPatiently}
+     * @param patient whether the timeout for the replies begins only when the request is stored
      * @param publish publishes the request with the given reply address
      */
     CompletableFuture<List<ReplyMessage>> ask(
@@ -273,7 +277,10 @@ final class ReplyChannel implements Channel {
         });
     }
 
-    /** Stores a handler under a new request id. Only the latest ones are kept, because the server confirms no reply. */
+    /**
+     * Stores a handler under a new request id. The server does not confirm a reply, so nothing shows when a handler is
+     * no longer needed, and only the latest ones are kept.
+     */
     private int watch(OversizeHandler tooLarge) {
         int id = UNTRACKED - 1 - (int) (watchCount++ % WATCHED_IDS);
         watched.put(id, tooLarge);

@@ -9,10 +9,11 @@ import java.util.function.LongConsumer;
 /**
  * Detects stale deliveries in a queue with order by key. When a consumer requeues a message, the server also requeues
  * that consumer's later messages with the same message key, including those in transit. A handler must not start those
- * messages, because they will be redelivered.
+ * <em>stale</em> messages, because they will be redelivered.
  *
- * <p>Each delivery states which of the consumer's settlement frames the server had applied when it dispatched the
- * message. So a delivery is stale exactly if its key was requeued by a later frame. Safe for any thread.
+ * <p>A consumer's ACK and NACK frames are numbered, and each delivery states the last one that the server had applied
+ * when it dispatched the message. So a delivery is stale exactly if its key was requeued by a later frame. Safe for any
+ * thread.
  */
 final class RequeuedKeys {
     private final Map<String, Returned> keys = new HashMap<>();

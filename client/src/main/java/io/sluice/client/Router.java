@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes each frame to the producer or consumer with its handle. Frames for unknown handles are dropped. <em>Confined
- * to:</em> the client's event loop.
+ * Routes each frame from the server to the producer or consumer that it names. A frame names it by its <em>handle</em>,
+ * a number that is valid on one connection. Frames for unknown handles are dropped. <em>Confined to:</em> the client's
+ * event loop.
  */
 final class Router {
     private final Map<Integer, ProducerChannel> producers = new HashMap<>();

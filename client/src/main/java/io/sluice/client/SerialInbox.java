@@ -6,7 +6,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
- * The inbox of a consumer whose handler runs on a serial executor.
+ * Buffers the prefetched messages of an ordinary {@link Consumer}, and schedules their handling on the consumer's
+ * serial executor. The messages are buffered as <em>runs</em>, each of which arrived in one frame.
  *
  * <p><em>Invariants:</em> a run stays here until the handler has finished all its messages. While the consumer has a
  * connection, the executor has at least one task for each run.

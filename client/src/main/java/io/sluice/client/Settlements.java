@@ -16,11 +16,13 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers a consumer's acks, nacks and releases, and turns them into frames of tag ranges. Each frame is kept until the
- * server reports it as applied, because a frame may be lost with its connection.
+ * Buffers a consumer's <em>settlements</em> (acks, nacks and releases), and turns them into frames with ranges of
+ * delivery tags. A frame may be lost with its connection, so it is kept for retransmission until the server reports it
+ * as applied. If the server reports nothing, a frame counts as applied after {@link #MAX_KEPT} later frames.
  *
- * <p>Tags belong to a <em>generation</em>, which increases whenever the consumer subscribes again. If the server
- * reports nothing, a frame counts as applied after {@link #MAX_KEPT} later frames. Safe for any thread.
+ * <p>Tags belong to a <em>generation</em>, which increases whenever the consumer subscribes again. A <em>handle</em> is
+ * the number that names the consumer on one connection. A <em>receipt</em> here is a future that completes when a
+ * settlement is applied, and not a {@link Receipt}. Safe for any thread.
  */
 final class Settlements {
     static final int MAX_KEPT = 4_096;
@@ -212,7 +214,10 @@ final class Settlements {
         return decisions.stream().map(decision -> keep(decision).frame(handle)).toList();
     }
 
-    /** Returns the number that the last NACK gets when the frames are resent after a resume, or 0 if there is none. */
+    /**
+     * Returns the number that the last NACK gets when the frames are retransmitted after a reconnect, or 0 if there is
+     * none.
+     */
     synchronized int lastRepeatedReturn() {
         int number = 0;
         int last = 0;
@@ -262,8 +267,8 @@ final class Settlements {
     }
 
     /**
-     * Returns the frames to resend after the consumer has resumed under a new handle. These are all frames that are not
-     * known to be applied, numbered from 1.
+     * Returns the frames to retransmit after the consumer has resumed on a new connection. These are all frames that
+     * are not known to be applied, numbered from 1.
      */
     synchronized List<Frame> resumed(int handle) {
         earlierFrames += keptFrom - 1;

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a Vert.x pipe, and settles each message by the outcome of its write. */
+/**
+ * Pipes a {@link VertxConsumer} into a Vert.x write stream. It acks each message when its write has succeeded, and
+ * nacks it when the write has failed.
+ */
 final class SettlingPipe implements Pipe<VertxDelivery> {
     private final VertxConsumer source;
     private final Pipe<VertxDelivery> pipe;

@@ -1,8 +1,9 @@
 package io.sluice.client;
 
 /**
- * Detects a period in which the server stores no message and throttles every retry. Such a period is reported to the
- * application once, after it has lasted a second. Safe for any thread.
+ * Detects that a publisher makes no progress because the server keeps rejecting its messages as {@code THROTTLED}, for
+ * example on a full disk. The client retries such messages silently, so the application would not notice. Each such
+ * period is reported once, after it has lasted a second. Safe for any thread.
  */
 final class StallDetector {
     private static final long NOTICED_NS = 1_000_000_000;
@@ -11,12 +12,13 @@ final class StallDetector {
     private boolean lasts;
     private boolean reported;
 
+    /** Ends the period, because a message has been confirmed or has finally failed. */
     synchronized void ended() {
         lasts = false;
         reported = false;
     }
 
-    /** Records that messages must be sent again. Returns whether the application should be notified now. */
+    /** Records a rejection that will be retried. Returns whether the application should be notified now. */
     synchronized boolean shouldReport(long nowNs) {
         if (!lasts) {
             lasts = true;

@@ -7,7 +7,10 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 
-/** Collects delivery tags into ranges. Not safe for concurrent use. */
+/**
+ * Collects delivery tags into ranges, so that one ACK or NACK frame can cover many messages. Not safe for concurrent
+ * use.
+ */
 final class TagRanges {
     private long[] bounds = new long[16];
     private int count;

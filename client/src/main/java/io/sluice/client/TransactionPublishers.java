@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The publishers through which a client commits its transactions, one for each group. Safe for any thread. */
+/**
+ * The publishers through which the transactions of {@link SluiceClient#transaction} are committed. There is one for
+ * each queue group, which the first commit in that group opens. Safe for any thread.
+ */
 final class TransactionPublishers {
 
     private final Function<String, Publisher> opener;

@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link ReadStream} of the messages of a queue, which continues after reconnects.
  *
- * <p>A {@link #handler} must settle each message. {@link #process} and the pipes settle each message by the outcome of
- * a future. While the stream is paused or has no handler, the prefetched messages are buffered, and the server sends no
- * more. All handlers run on the context that opened the consumer, where each message has its own context locals. Safe
- * for any thread.
+ * <p>A {@link #handler} must <em>settle</em> each message: ack, nack or release it. {@link #process} and the pipes
+ * settle each message by the outcome of a future. While the stream is paused or has no handler, the prefetched messages
+ * are buffered, and the server sends no more. All handlers run on the context that opened the consumer, where each
+ * message has its own context locals. Safe for any thread.
  */
 public final class VertxConsumer implements ReadStream<VertxDelivery> {
     private static final long SETTLE_WAIT_MS = 5_000;
-    /** Selects the default wait: {@link #SETTLE_WAIT_MS}, not counting the time of a hold. */
+    /**
+     * Selects the default wait: {@link #SETTLE_WAIT_MS}, prolonged while the server delays a publish of this client.
+     */
     private static final long DEFAULT_WAIT = Long.MIN_VALUE;
 
     private final CallerContext owner;
@@ -220,12 +222,15 @@ public final class VertxConsumer implements ReadStream<VertxDelivery> {
         return new OpenStreams.Closer(() -> closing(closeWaitMs), ended);
     }
 
-    /** As {@link DeliveryFlow#limit}. */
+    /** Limits the prefetch. With 0, the buffered messages and those that still arrive are released. */
     void limit(int count) {
         flow.limit(count);
     }
 
-    /** As {@link ConsumerChannel#stepAside}. */
+    /**
+     * Unsubscribes until the limit is raised, so that another consumer can take over:
+     * {@link ConsumerChannel#stepAside}.
+     */
     void stepAside(Handler<SluiceException> placeTaken) {
         flow.stepAside(placeTaken);
     }

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the failures of the event bus into replies and back, with the headers of the event-bus bridge. Stateless. */
+/**
+ * Converts between Vert.x's {@link ReplyException} and a reply message whose headers describe the failure. The server's
+ * event-bus bridge uses the same headers. Stateless.
+ */
 final class VertxFailures {
     private static final int NO_CODE = -1;
 

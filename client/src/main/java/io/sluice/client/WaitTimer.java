@@ -10,9 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Implements the timeouts of one client. A wait times out when its whole timeout has passed without progress and
- * without a <em>hold</em>. A hold is a reason, such as a rate limit, for which the server delays this client
- * (docs/adr/0247). Safe for any thread.
+ * Implements the timeouts of one client, so that they do not expire while the server deliberately delays the client.
+ * The server announces each such delay, for example for a rate limit, as a <em>hold</em>, and renews it while it lasts
+ * (docs/adr/0247).
+ *
+ * <p>A wait times out when its whole timeout has passed without progress and without a hold that applies to it. Holds
+ * prolong a wait by at most {@link #MAX_HOLD_MS}. Safe for any thread.
  */
 final class WaitTimer {
     /** The longest time by which holds can prolong a wait that makes no progress. */
@@ -85,13 +88,14 @@ final class WaitTimer {
         deliveries = new Hold("", Math.min(deliveries.untilMs, nowMs()));
     }
 
-    /** Records a change in the number of an outbox's messages without an outcome. */
+    /** Records a change in the number of a producer's messages that are neither confirmed nor rejected. */
     void pendingChanged(int beforeCount, int afterCount) {
         if ((beforeCount == 0) != (afterCount == 0)) {
             busyOutboxCount.addAndGet(afterCount == 0 ? -1 : 1);
         }
     }
 
+    /** Returns whether the server is delaying this client's publishes or other requests now. */
     boolean isHeld() {
         return responses.untilMs > nowMs();
     }

@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the writes of a {@link VertxPublisher} that have no outcome yet. It buffers those that do not fit into the
- * publisher's window, because a verticle must not block.
+ * Tracks the writes of a {@link VertxPublisher} that are neither confirmed nor rejected yet, and decides when the write
+ * stream is full or has drained. A {@link Publisher} accepts only a limited number of such messages, its
+ * <em>window</em>. A verticle must not block, so this class buffers up to 64 MiB of further writes, and rejects those
+ * beyond that.
  *
  * <p><em>Invariant:</em> writes reach the publisher in order. Safe for any thread.
  */
@@ -96,7 +98,10 @@ final class WriteQueue {
         }
     }
 
-    /** A write that was requested, but whose message is not ready yet. A close waits for it too. */
+    /**
+     * A write that was requested, but whose message is not ready yet, such as a request that waits for its reply
+     * address. A close waits for it too.
+     */
     final class Announced {
         private boolean open = true;
 

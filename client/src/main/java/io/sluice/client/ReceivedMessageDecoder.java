@@ -10,13 +10,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decodes pulled messages, and nacks those that are damaged. <em>Confined to:</em> the event loop. */
-final class ReceivedMessages {
+/**
+ * Decodes and decompresses the messages in the response to a pull request. A damaged message is nacked, reported to the
+ * client's listener, and omitted from the result. <em>Confined to:</em> the event loop.
+ */
+final class ReceivedMessageDecoder {
     private final ClientSession session;
     private final ReceiptChannel receipts;
     private final MessageValidator validator;
 
-    ReceivedMessages(ClientSession session, ReceiptChannel receipts) {
+    ReceivedMessageDecoder(ClientSession session, ReceiptChannel receipts) {
         this.session = session;
         this.receipts = receipts;
         this.validator = new MessageValidator(session.options().maxFrameBytes(), MessageBounds.WIDE);
