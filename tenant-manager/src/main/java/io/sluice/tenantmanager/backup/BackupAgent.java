@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the steps of a backup on this node's logs. {@link Backups} sends the steps over the event bus, from any
- * node.
+ * Performs the steps of an online backup on this node's Raft logs, by calling their {@link LogBackup}s. {@link Backups}
+ * sends the steps over the event bus, from any node. A backup that has not been extended for ten minutes is released,
+ * so that an abandoned one does not occupy the disk.
  *
  * <p><em>Invariants:</em> a log serves one backup at a time, and its steps run in order. <em>Confined to:</em> the
  * event bus, and one worker for each log.
@@ -43,21 +44,26 @@ final class BackupAgent implements AutoCloseable {
     private final MessageConsumer<JsonObject> consumer;
     private final long timer;
     private final Map<String, Context> workers = new ConcurrentHashMap<>();
-    private final Map<String, Use> uses = new ConcurrentHashMap<>();
+    private final Map<String, OpenBackup> uses = new ConcurrentHashMap<>();
 
     /** The steps of a backup. Their names are sent between nodes, so never rename one. */
     enum Step {
+        /** Starts a backup of one log, replacing an earlier one, and tries to take a snapshot. */
         PREPARE,
+        /** Pauses the applying of entries, and fixes the last entry of the backup. */
         PAUSE,
         RESUME,
+        /** Hard-links the snapshot and segments, so that they outlive their deletion by the log. */
         KEEP,
         CHECKSUM,
         READ,
+        /** Restarts the idle timeout of the backup on all logs of this node. */
         EXTEND,
+        /** Deletes the backup's hard links on all logs of this node. */
         RELEASE
     }
 
-    private record Use(String id, LogBackup backup, AtomicLong lastNs) {}
+    private record OpenBackup(String id, LogBackup backup, AtomicLong lastNs) {}
 
     BackupAgent(Vertx vertx, LogNode logs, String node) {
         this.vertx = vertx;
@@ -101,7 +107,7 @@ final class BackupAgent implements AutoCloseable {
             return inOrder(log, () -> perform(step, current(log, id), order));
         }
         return inOrder(log, () -> {
-                    uses.put(log, new Use(id, backup, new AtomicLong(System.nanoTime())));
+                    uses.put(log, new OpenBackup(id, backup, new AtomicLong(System.nanoTime())));
                     return backup.prepare();
                 })
                 .compose(Future::fromCompletionStage)
@@ -109,7 +115,7 @@ final class BackupAgent implements AutoCloseable {
     }
 
     private LogBackup current(String log, String id) throws FileNotFoundException {
-        Use use = uses.get(log);
+        OpenBackup use = uses.get(log);
         if (use == null || !use.id().equals(id)) {
             throw new FileNotFoundException(
                     "backup " + id + " is not open: it expired, another one began, or the node restarted");
@@ -145,7 +151,7 @@ final class BackupAgent implements AutoCloseable {
                 .put("files", files);
     }
 
-    private Future<Object> release(Predicate<Use> ended) {
+    private Future<Object> release(Predicate<OpenBackup> ended) {
         List<Future<?>> all = new ArrayList<>();
         uses.forEach((log, use) -> all.add(inOrder(log, () -> {
             if (ended.test(use) && uses.remove(log, use)) {

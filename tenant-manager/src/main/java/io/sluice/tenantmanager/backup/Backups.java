@@ -18,8 +18,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Coordinates an online backup of all logs, by sending steps to the {@link BackupAgent} of each log's leader. It stores
- * no state, so each request of a backup may go to another node. Safe for any thread.
+ * Coordinates an online backup of all shards, by sending steps to the {@link BackupAgent} of each shard's leader. A
+ * caller invokes {@link #begin}, downloads the files with {@link #read} and {@link #checksum}, and ends with
+ * {@link #release}. This class stores no state, so each request of a backup may go to another node. Safe for any
+ * thread.
  */
 public final class Backups implements AutoCloseable {
     private static final long STEP_TIMEOUT_MS = 20_000;
@@ -62,8 +64,9 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Briefly pauses all logs, so that each leader retains an image of the same moment. Completes with the descriptions
-     * of the images. Do not call it on an event loop.
+     * Briefly pauses all Raft logs at the same time, so that their backups are consistent with each other. Each leader
+     * then hard-links its log's <em>image</em>: the snapshot and the segments up to the pause. Completes with a
+     * description of each image and its files. Do not call it on an event loop.
      */
     public Future<List<JsonObject>> begin(String id) {
         List<Source> all = cluster.shards().stream()
@@ -83,10 +86,10 @@ public final class Backups implements AutoCloseable {
                 .transform(paused -> askAll(all, Step.RESUME)
                         .transform(resumed -> paused.failed() || resumed.failed()
                                 ? Future.failedFuture(paused.failed() ? paused.cause() : resumed.cause())
-                                : keep(all)));
+                                : linkFiles(all)));
     }
 
-    private Future<List<JsonObject>> keep(List<Source> all) {
+    private Future<List<JsonObject>> linkFiles(List<Source> all) {
         return Future.join(all.stream()
                         .map(source -> this.<JsonObject>ask(source, Step.KEEP, new JsonObject())
                                 .map(image -> image.put("name", source.log()).put("node", source.node())))
@@ -94,13 +97,13 @@ public final class Backups implements AutoCloseable {
                 .map(images -> images.<JsonObject>list());
     }
 
-    /** The SHA-256 of a file, in hexadecimal. */
+    /** Returns the SHA-256 of a file of an image, in hexadecimal. */
     public Future<String> checksum(Source source, String file) {
         tellNodes(source.id(), Step.EXTEND);
         return ask(source, Step.CHECKSUM, JsonObject.of("file", file));
     }
 
-    /** The next piece of a file. */
+    /** Returns up to 256 KiB of a file of an image from this offset, or an empty buffer at its end. */
     public Future<Buffer> read(Source source, String file, long offsetBytes) {
         if (offsetBytes % EXTEND_EVERY_BYTES < BackupAgent.PIECE_BYTES) {
             tellNodes(source.id(), Step.EXTEND);

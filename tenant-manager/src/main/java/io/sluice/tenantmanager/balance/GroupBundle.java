@@ -16,11 +16,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One tenant's groups in one shard, which a rebalance moves together.
+ * The unit that a rebalance moves between data shards: one tenant's queue groups that are in the same shard. A
+ * <em>sibling group</em>, which contains a partition other than 0 of its queues, is always a bundle by itself.
  *
- * @param spreads the names of the sets to which this bundle belongs. Bundles of the same set should be in different
- *     shards
- * @param movable false while another move or placement of the tenant is under way, or a group is not ready
+ * @param spreads the names of anti-affinity sets. Bundles that share a name should be in different shards, as the
+ *     partitions of one queue should
+ * @param movable false while another move of the tenant's groups is under way, or a group is not ready
  */
 record GroupBundle(
         String tenant, List<GroupRecord> groups, int shard, GroupLoad load, Set<String> spreads, boolean movable) {
@@ -48,8 +49,8 @@ record GroupBundle(
     }
 
     /**
-     * Returns the sets of a bundle. A group's queues with equally many partitions use the same siblings, so they form
-     * one set.
+     * Returns the names of a bundle's anti-affinity sets. The queues of a group that have equally many partitions use
+     * the same sibling groups, so they form one set.
      */
     private static Set<String> spreads(String tenant, List<GroupRecord> groups, boolean split) {
         Set<String> names = new HashSet<>();

@@ -16,16 +16,20 @@ import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 
 /**
- * Plans the group moves of a rebalance. Groups move among the general shards, and separately among the keep shards. It
- * changes nothing.
+ * Plans a rebalance: which queue groups should move to which data shards, to spread partitions and to even out traffic
+ * and stored bytes. A group stays among the shards of its {@link ShardRole}, so the general shards and the shards for
+ * streams are balanced separately, each by a {@link ShardPool}. It changes nothing.
  *
  * @param roomBytes how much more each shard may store; negative if it accepts no groups
  */
 public record GroupPlanner(ControlState state, Function<GroupRecord, GroupLoad> loads, IntToLongFunction roomBytes) {
     /** Why a group moves. */
     public enum Reason {
+        /** To separate partitions of one queue that share a shard. */
         PARTITIONS,
+        /** Its shard has too much traffic. */
         BUSY,
+        /** Its shard stores too many bytes. */
         FULL
     }
 

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Combines the control state with the nodes' live reports, to decide whether replicas should move and whether the loss
- * of a zone would stop a log. Safe for any thread.
+ * Decides whether the replicas of shards should move, and whether the loss of one availability zone would cost a Raft
+ * log its majority. It combines the membership in the control state with the nodes' live reports of their zones, disks
+ * and health. A <em>holder</em> is a node that has a replica of a shard. Safe for any thread.
  */
 public record NodeSurvey(ControlState state, ClusterView cluster) {
     private static final int NAMES_SHOWN = 5;
@@ -37,8 +38,8 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
     }
 
     /**
-     * Creates a planner for the current nodes. It uses zones only once all nodes have one, because replicas would
-     * otherwise move again after each node's restart.
+     * Creates a planner for the current nodes. A cluster begins to use zones only once all its nodes have one. The
+     * nodes get their zones in a rolling restart, and replicas would otherwise move again after each node.
      */
     public ReplicaPlanner planner() {
         ClusterMap map = state.cluster();
@@ -52,8 +53,8 @@ public record NodeSurvey(ControlState state, ClusterView cluster) {
     }
 
     /**
-     * Returns why replicas should not move now, or empty. A log must be formed by its first holders before other nodes
-     * join it.
+     * Returns why replicas should not move now, or an empty string. All nodes must be serving and all shards must have
+     * a leader, because a Raft log must be formed by its first holders before other nodes join it.
      */
     public String obstacle() {
         Stream<String> unstarted = state.cluster().members().stream()

@@ -12,9 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Plans which nodes replicate and lead each log. Its goals, in order, are different zones, equal numbers of replicas,
- * and equal numbers of leaders. A plan has several rounds if a shard needs more than one new holder. It changes
- * nothing.
+ * Plans which nodes replicate and lead each shard. Its goals, in order, are to spread each shard over availability
+ * zones, to give the nodes equally many replicas, and to give them equally many leaderships.
+ *
+ * <p>A plan is one <em>round</em>, which replaces at most one replica of each shard, so a larger change takes several
+ * rounds. This class changes nothing: its caller proposes the plan to the control log.
  *
  * @param maxShardsByNode the maximum number of shards of each node that can accept a replica now
  */

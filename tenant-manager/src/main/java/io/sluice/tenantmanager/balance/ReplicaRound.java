@@ -17,11 +17,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Computes the holders of the data shards for one {@link ReplicaPlan}, by greedy steps that each move one replica.
+ * Computes one round of replica moves for the {@link ReplicaPlanner}. The result lists the <em>holders</em> of each
+ * data shard, which are the nodes with its replicas, the preferred leader first. It takes greedy steps that each move
+ * one replica, and then evens out the leaderships.
  *
- * <p><i>Invariants:</i> it replaces at most one holder of a shard, and never changes a pinned shard. Unless a node
- * leaves, each step spreads a shard over more zones, or keeps its zones and evens out the nodes. So the rounds
- * terminate. <i>Confined to:</i> one thread, used once.
+ * <p><i>Invariants:</i> it replaces at most one holder of a shard, and never changes a <em>pinned</em> shard, whose
+ * nodes an operator has chosen. Unless a node leaves, each step spreads a shard over more zones, or keeps its zones and
+ * evens out the nodes. So the rounds terminate. <i>Confined to:</i> one thread, used once.
  */
 final class ReplicaRound {
     private final ClusterMap map;

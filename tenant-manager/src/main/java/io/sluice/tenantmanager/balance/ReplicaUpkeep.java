@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks once a second whether a replica plan is due, and proposes it, while this node leads the control shard. Safe
- * for any thread.
+ * Moves the replicas of shards without an operator, for example after a node has changed its zone. While this node
+ * leads the control shard, it asks {@link NodeSurvey#duePlan} once a second, and proposes any resulting plan to the
+ * control log. Safe for any thread.
  */
 public final class ReplicaUpkeep implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpkeep.class);
@@ -27,10 +28,10 @@ public final class ReplicaUpkeep implements AutoCloseable {
         this.vertx = vertx;
         this.control = control;
         this.survey = new NodeSurvey(control.state(), cluster);
-        this.timer = vertx.setPeriodic(EVERY_MS, tick -> look());
+        this.timer = vertx.setPeriodic(EVERY_MS, tick -> proposeIfDue());
     }
 
-    private void look() {
+    private void proposeIfDue() {
         if (planning
                 || !control.log().isLeader()
                 || control.state().cluster().members().size() <= 1) {

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances groups among the shards of one role, by greedy steps that each move one {@link GroupBundle}. It first
- * spreads the partitions of each queue, and then evens out traffic and stored bytes.
+ * Balances queue groups among a set of data shards for the {@link GroupPlanner}. It takes greedy steps that each move
+ * one {@link GroupBundle}, which is a set of groups that move together. It first spreads the partitions of each queue
+ * over the shards, and then evens out the <em>load</em>, which is traffic and stored bytes.
  *
  * <p><i>Invariants:</i> each step leaves fewer pairs of a queue's partitions in one shard, or as many pairs and a lower
  * sum of the squared loads. So it terminates, and finds no further step in its own result. <i>Confined to:</i> one
@@ -173,8 +174,8 @@ final class ShardPool {
     }
 
     /**
-     * Returns whether an overloaded shard is relieved enough. It compares by rank, because two shards that swap their
-     * loads gain nothing.
+     * Returns whether an overloaded shard is relieved enough. It compares the sorted loads before and after, and not
+     * those of the same shard, because two shards that swap their loads gain nothing.
      */
     private boolean isRelieved(Measure measure, List<GroupLoad> before) {
         long[] was = before.stream().mapToLong(measure::of).sorted().toArray();

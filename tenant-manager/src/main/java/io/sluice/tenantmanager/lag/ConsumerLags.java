@@ -31,13 +31,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the lag of Kafka consumer groups from their committed offsets and the ends of their streams. It reads only
- * stored state, so it needs no coordinator. Safe for any thread.
+ * Computes the lag of Kafka consumer groups from their committed offsets and the end offsets of their topics. It reads
+ * only the data shards, so it needs no group coordinator.
+ *
+ * <p>A Kafka topic is a <em>stream</em> in Sluice. The parameter {@code home} is the queue group that contains the
+ * streams and stores the offsets. Safe for any thread.
  */
 public record ConsumerLags(ControlState state, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
 
-    /** A consumer group. @param topics ordered by the names of their streams */
+    /**
+     * A consumer group.
+     *
+     * @param topics ordered by the names of their streams
+     */
     public record Group(String id, String protocolType, int memberCount, List<TopicLag> topics) {
         /** Returns the numbers of the stream's partitions in which the group has a committed offset. */
         Set<Integer> committedIn(String queue) {
@@ -53,7 +60,7 @@ public record ConsumerLags(ControlState state, DataShards shards) {
      * One page of consumer groups.
      *
      * @param next the cursor of the next page; empty on the last page
-     * @param cost the operations to charge: one for every hundred offsets
+     * @param cost the operations to count against the tenant's rate limit: one for every hundred offsets
      */
     public record Page(List<Group> groups, String next, int cost) {}
 

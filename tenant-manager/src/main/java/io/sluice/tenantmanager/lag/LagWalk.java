@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Collects the {@link LagSeries} of one tenant's consumer groups, with one query to a shard at a time. An instance
- * serves one walk.
+ * Reads one tenant's Kafka consumer groups page by page, and returns the {@link LagSeries} with the greatest lag. It
+ * stops after {@link #MAX_PAGES} pages. An instance serves one call of {@link #run}.
  */
 public final class LagWalk {
     private static final int MAX_PAGES = 100;
@@ -28,7 +28,7 @@ public final class LagWalk {
     private int pageCount;
     private int cost;
 
-    /** @param cost the number of operations to charge */
+    /** @param cost the number of operations to count against the tenant's rate limit */
     public record Result(List<LagSeries> series, int cost) {}
 
     /**

@@ -22,8 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Periodically collects the series of all tenants' consumer groups and transactions for {@code /metrics}, while this
- * node leads the control shard. Rounds run on one context; the series may be read on any thread.
+ * Provides the Prometheus series for the lag of Kafka consumer groups, their stalled partitions, and unfinished Kafka
+ * transactions. Collecting them needs queries to the data shards, so it happens in background rounds over all tenants,
+ * and {@code /metrics} shows the result of the last round. Only the leader of the control shard does this, so that each
+ * series appears on one node.
+ *
+ * <p>Rounds run on one Vert.x context; the series may be read on any thread.
  */
 public final class LagWatch implements AutoCloseable {
     private static final long PAUSE_MS = 5_000;

@@ -12,10 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the partitions in which a Kafka consumer group with members commits no progress although records wait. The sums
- * of {@link LagSeries} hide such a partition while other partitions advance. An instance serves one round of
- * {@link LagWatch}, and compares the offsets with those of the round before. A partition without a committed offset
- * counts while records wait in it; see {@link UncommittedPartitions}.
+ * Finds the <em>stalled</em> partitions of Kafka consumer groups: the group has members and records wait, but its
+ * committed offset has not advanced for a minute. The sums of {@link LagSeries} hide such a partition while other
+ * partitions advance. A partition without a committed offset can stall too; see {@link UncommittedPartitions}.
+ *
+ * <p>An instance serves one round of {@link LagWatch}. It stores a <em>mark</em> for each partition with lag, which is
+ * the offset and the time at which it was first seen, and passes the marks to the next round.
  *
  * <p><em>Confined to:</em> one round, which calls it for one tenant at a time.
  */
@@ -28,7 +30,7 @@ final class StalledPartitions {
     private static final long STALLED_MS = 60_000;
     private static final int MAX_MARKS_OF_A_TENANT = 2_000;
 
-    /** Once all tenants have so many marks, each further tenant gets {@link #MIN_MARKS_OF_A_TENANT}. */
+    /** Once all tenants together have so many marks, each further tenant gets {@link #MIN_MARKS_OF_A_TENANT}. */
     private static final int MAX_MARKS = 20_000;
 
     private static final int MIN_MARKS_OF_A_TENANT = 50;
@@ -80,6 +82,8 @@ final class StalledPartitions {
     }
 
     /**
+     * Compares the group's offsets with those of the previous round, and records its longest stall in each topic.
+     *
      * @param home the queue group of the consumer group
      * @param uncommitted the group's partitions without a committed offset in which records wait
      * @param unassigned the streams in which the group's offsets remain, although no member reads them

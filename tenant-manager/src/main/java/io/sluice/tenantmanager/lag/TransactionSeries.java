@@ -67,7 +67,7 @@ public record TransactionSeries(String tenant, int count, long oldestAgeMs, List
         return all;
     }
 
-    /** Returns the number of operations to charge for {@link #collect}. */
+    /** Returns the number of operations that {@link #collect} counts against the tenant's rate limit. */
     public static int cost(TenantRecord tenant) {
         return homes(tenant).size();
     }

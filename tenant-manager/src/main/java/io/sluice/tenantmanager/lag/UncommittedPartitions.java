@@ -10,11 +10,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Follows the partitions that are assigned to a consumer group's members, and have no committed offset. Only the
- * group's coordinator has the assignments, so they are requested for a few groups of each tenant in rotation.
+ * Tracks the partitions that are assigned to members of a Kafka consumer group, but have no committed offset. They have
+ * no lag to report, so {@link StalledPartitions} would otherwise miss a consumer that hangs before its first commit.
+ * Only a group's coordinator has the assignments, so they are requested for up to 20 groups of each tenant every 30
+ * seconds, in rotation.
  *
- * <p>Records <em>wait</em> in such a partition once a record has arrived since the partition was found. A consumer may
- * begin at the end, and some clients commit only after their first record.
+ * <p>Records <em>wait</em> in such a partition only if one has arrived since the partition was found. Older records do
+ * not count, because a consumer may begin at the end, and some clients commit only after their first record.
  *
  * <p>The same requests show the topics in which a group has offsets, but no assigned partition.
  *
@@ -25,7 +27,7 @@ final class UncommittedPartitions {
     private static final int MAX_GROUPS_AT_ONCE = 20;
     private static final int MAX_OF_A_TENANT = 1_000;
 
-    /** Once all tenants have so many partitions, each further tenant gets {@link #MIN_OF_A_TENANT}. */
+    /** Once all tenants together have so many partitions, each further tenant gets {@link #MIN_OF_A_TENANT}. */
     private static final int MAX_PARTITIONS = 20_000;
 
     private static final int MIN_OF_A_TENANT = 50;
@@ -68,7 +70,7 @@ final class UncommittedPartitions {
         this.source = source;
     }
 
-    /** One pass through the consumer groups of a tenant. <em>Confined to:</em> one walk. */
+    /** One pass through the consumer groups of a tenant. <em>Confined to:</em> one {@link LagWalk}. */
     final class Pass {
         private final String tenant;
         private final long nowMs;

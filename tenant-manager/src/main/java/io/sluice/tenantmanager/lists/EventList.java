@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Collects the recent events of all nodes, through {@link NodeLists}. If several nodes report the same event, it merges
- * them into one. Safe for any thread.
+ * Collects the recent operational events of all nodes through {@link NodeLists}, such as a reached limit or a change of
+ * leader. If several nodes report the same event, it merges the reports into one. Safe for any thread.
  */
 public final class EventList {
     private static final String NAME = "events";

@@ -17,7 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** Shows the heap accounts: this node's as metrics, and those of all nodes on request. Safe for any thread. */
+/**
+ * Reports how much heap the tenants use. Each node counts that in its own {@link HeapAccount}. This class exports this
+ * node's account as metrics, and collects the accounts of all nodes through {@link NodeLists}, for the admin API and
+ * for checks before a change. Safe for any thread.
+ */
 public final class HeapList {
     private static final String LIST = "heap";
     private static final String TENANT_ID = "tenantId";
@@ -91,8 +95,8 @@ public final class HeapList {
     }
 
     /**
-     * Returns the tenant's maximum heap on any one node. Buffers are excluded, because those of its exports are among
-     * them.
+     * Returns the most heap that the tenant uses on any responding node. Buffers are excluded, because a running export
+     * of the tenant uses buffers itself, and would inflate the result.
      */
     public Future<Long> maxHeldBytes(long tenantId) {
         return lists.ask(LIST, JsonObject.of(TENANT_ID, tenantId))

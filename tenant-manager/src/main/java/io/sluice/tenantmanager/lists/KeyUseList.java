@@ -24,8 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which API keys and login rules have connections or were recently used, on any node. It also saves this
- * node's record of their use, so that it survives a restart. Safe for any thread.
+ * Finds out which API keys and login rules have connections or were used within the last hour, on any node.
+ * {@code --safe} refuses to remove those. Each node records the use of its own clients, and {@link #find} merges the
+ * records through {@link NodeLists}. This class also saves this node's record, so that it survives a restart. Safe for
+ * any thread.
  */
 public final class KeyUseList {
     private static final Logger LOG = LoggerFactory.getLogger(KeyUseList.class);

@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Collects the status of links from the nodes that run them, through {@link NodeLists}. Safe for any thread. */
+/**
+ * Collects the status of links from the nodes that run them, through {@link NodeLists}. A <em>link</em> copies one
+ * tenant's stream into a queue of another tenant. Safe for any thread.
+ */
 public record LinkList(NodeLists lists) {
     private static final String LIST = "links";
     private static final ObjectMapper MAPPER =

@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends a query to all nodes over the event bus, and combines the rows that they return. Each named list, such as
- * connections or events, has its own address on each node. Safe for any thread.
+ * Collects state of which each node has a part, such as the client connections. It sends a query to all nodes over the
+ * event bus, and combines the JSON rows that they return. Each kind of state is a named <em>list</em>: a node registers
+ * its part with {@link #serve}, and any node reads the whole with {@link #ask}. Safe for any thread.
  */
 public final class NodeLists implements AutoCloseable {
     private static final String ADDRESS = "lists.";

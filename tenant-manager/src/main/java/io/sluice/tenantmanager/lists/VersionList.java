@@ -8,7 +8,9 @@ import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
 /**
- * Queries the format versions that the nodes can read and that they allow, and raises the latter. Safe for any thread.
+ * Collects two format versions from each node for a rolling upgrade: the newest that its release can read
+ * ({@code knows}), and the newest that it permits the cluster to write ({@code allows}). It can also ask the nodes to
+ * permit a newer one. Safe for any thread.
  */
 public final class VersionList {
     private static final String LIST = "versions";

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Stores the last samples of each node, and sums them for each tenant. A node that has stopped sending no longer
- * counts. Safe for any thread.
+ * Stores the last {@link TenantSample}s that each node has sent, and sums them for each tenant into values for the
+ * whole cluster. A node that has sent nothing for 3.5 seconds no longer counts. Safe for any thread.
  */
 final class ClusterSamples {
     /** A node's samples expire after three missed ones. */

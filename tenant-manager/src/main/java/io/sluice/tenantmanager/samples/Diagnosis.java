@@ -13,11 +13,12 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Finds the most important current problem of the cluster or of one tenant, as a {@link Finding}. It applies a list of
- * rules to the nodes, shards and samples, and returns the first that matches.
+ * Finds the most important current problem of the cluster or of one tenant, which the console and the admin API show as
+ * a {@link Finding}. It applies rules in a fixed order to the nodes, the shards and the tenants' latest metrics, and
+ * returns the finding of the first rule that matches.
  */
 final class Diagnosis {
-    /** A shorter wait for the log is not reported. */
+    /** A shorter wait of a tenant's commands before they are appended to a shard's Raft log is not reported. */
     private static final double NOTICED_WAIT_MS = 10;
 
     /** If all tenants together write fewer bytes than this, they delay nobody, so a wait has another cause. */

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records events for what the samples and the nodes' reports show: limits that are reached, nodes that are unhealthy or
- * do not respond, and changes of leaders. <i>Confined to:</i> one caller at a time.
+ * Turns this node's samples and its view of the cluster into the events that {@code sluice events} lists: limits that
+ * are reached, nodes that are unhealthy or do not respond, and changes of leaders. {@link Samples} calls it once a
+ * second. <i>Confined to:</i> one caller at a time.
  */
 final class EventDetector {
     private static final Logger LOG = LoggerFactory.getLogger(EventDetector.class);
@@ -31,8 +32,8 @@ final class EventDetector {
     private int checkCount;
 
     /**
-     * @param waitedForGrid tests whether the throttling was caused by a slow Hazelcast, given the names of a tenant and
-     *     a limit
+     * @param waitedForGrid tests, given the names of a tenant and a limit, whether the throttling was caused by slow
+     *     responses of Hazelcast, through which the nodes share their token buckets
      */
     EventDetector(Events events, BiPredicate<String, String> waitedForGrid) {
         this.waitedForGrid = waitedForGrid;

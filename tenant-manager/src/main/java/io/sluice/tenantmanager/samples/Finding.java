@@ -10,7 +10,7 @@ package io.sluice.tenantmanager.samples;
  * @param limit the name of the limit that is reached, or empty
  */
 public record Finding(Kind kind, String title, String detail, String tenant, String cause, String limit) {
-    /** The kinds of problems, from the most severe to none. */
+    /** The kinds of problems, from the most severe to none. {@link #orWorse} relies on this order. */
     public enum Kind {
         SHARD_WITHOUT_LEADER("shard-without-leader", Severity.BAD),
         NODE_SILENT("node-silent", Severity.BAD),

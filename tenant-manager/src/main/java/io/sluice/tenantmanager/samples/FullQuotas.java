@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds a quota that is used up. That needs its own check, because such a tenant may have no refused requests while its
- * clients wait or are disconnected.
+ * Finds a tenant's quota that is used up, as a {@link Finding} for the console and the admin API. {@link Diagnosis}
+ * notices a quota only by refused requests, but a tenant at its quota may have none, because its clients wait or are
+ * disconnected.
  */
 public final class FullQuotas {
     /** Publishes are refused as soon as the next message does not fit, so the storage rarely equals its quota. */

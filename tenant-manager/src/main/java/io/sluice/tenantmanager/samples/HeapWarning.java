@@ -12,10 +12,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A warning that a node would refuse its largest tenant if all tenants used a quarter more heap.
+ * An early warning that a node is running out of heap. The heap limit of a single tenant falls as the node fills, so
+ * the largest tenant is refused first. The warning appears if that tenant would be over its limit once all tenants use
+ * a quarter more heap.
  *
- * @param use the largest use of heap: that of the tenant if it has more than half of the used heap, and otherwise that
- *     of all tenants
+ * @param use the kind of state that takes the most heap: within this tenant if it has more than half of the used heap,
+ *     and otherwise over all tenants
  */
 public record HeapWarning(String tenant, HeapUse use, String detail) {
     private static final double GROWTH = 1.25;

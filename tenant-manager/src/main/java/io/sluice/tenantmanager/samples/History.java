@@ -10,10 +10,12 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * Stores the averages of tenants' statistics over steps of equal length, in a fixed amount of memory.
+ * Stores the recent history of tenants' statistics for the console's charts, in a fixed amount of memory. Time is
+ * divided into <em>steps</em> of equal length, and each tenant has a ring buffer with the average of each
+ * {@link Column} in each step.
  *
- * <p>Invariants: at most {@code maxTenants} tenants have a history. Another tenant replaces the quietest one if that is
- * inactive, or was less than half as busy lately. Safe for any thread.
+ * <p>Invariants: at most {@code maxTenants} tenants have a history. When that many exist, a new tenant replaces the
+ * quietest one, if that one is inactive or was lately less than half as busy. Safe for any thread.
  */
 final class History {
     private static final int COLUMNS = Column.ALL.size();

@@ -13,8 +13,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * Records the {@link Peak} of each active tenant. The {@link History} cannot replace it: it has only averages, and only
- * of the busiest tenants. Safe for any thread.
+ * Records the greatest use of each active tenant, from which it builds a {@link Peak}. It stores the maxima of
+ * <em>steps</em> of 15 minutes in a ring buffer, so a peak covers 60 to 75 minutes. The {@link History} cannot serve
+ * for this, since that has only averages, and only those of the busiest tenants. Safe for any thread.
  */
 final class Peaks {
     /**
@@ -58,7 +59,9 @@ final class Peaks {
         private long activeAtTick;
     }
 
-    /** Starts the recorded time. Until this node serves clients, its samples say nothing about their use. */
+    /**
+     * Starts the period that counts as recorded. Before this node serves clients, its samples do not show their use.
+     */
     synchronized void begin(long nowNs) {
         begunNs = OptionalLong.of(nowNs);
     }

@@ -17,10 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Provides the current and recent traffic of all tenants in the cluster. Once a second, each node samples its own
- * meters and sends the result to the others, so every node can respond from memory.
+ * Provides the current and recent traffic of all tenants in the cluster, for the console, the admin API and the checks
+ * of {@code --safe}. Once a second, each node reads its own metrics into a {@link TenantSample} for each active tenant,
+ * and sends these to the other nodes. So every node has the cluster's sums in memory.
  *
- * <p>A lost sample is missing for a second. A restart loses the history. Safe for any thread.
+ * <p>Samples are not retransmitted: if one is lost, the receiver uses the sender's previous one. A restart loses the
+ * history. Safe for any thread.
  */
 public final class Samples implements AutoCloseable {
     private static final String ADDRESS = "samples@";

@@ -104,7 +104,7 @@ public record TenantSample(String tenant, double[] values) {
         return get(SampledMetric.LOG_BYTES);
     }
 
-    /** Returns the mean time for which a command waited in the fair queue of the log. */
+    /** Returns the mean time for which the tenant's commands waited before they were appended to a shard's Raft log. */
     public double logWaitMs() {
         double commands = get(SampledMetric.LOG_COMMANDS);
         return commands == 0 ? 0 : get(SampledMetric.LOG_WAIT_MS) / commands;

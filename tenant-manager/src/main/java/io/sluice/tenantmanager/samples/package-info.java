@@ -1,5 +1,5 @@
 /**
- * Samples the metrics of all tenants once a second, for the console, the admin API and the checks of safe changes.
+ * Samples the metrics of all tenants once a second, for the console, the admin API and the checks of {@code --safe}.
  * Start with {@code Samples}.
  */
 @NullMarked

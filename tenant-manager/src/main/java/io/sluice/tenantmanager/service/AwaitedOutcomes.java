@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Matches the results of applied control entries to the proposals of this node that wait for them, by request id. Safe
- * for any thread.
+ * Returns the result of a control command to the request that proposed it. Each entry of the control log carries a
+ * request id. When this node applies an entry whose id it created, this class completes the future that is registered
+ * under that id. Safe for any thread.
  */
 final class AwaitedOutcomes {
     private final String prefix;
@@ -19,6 +20,7 @@ final class AwaitedOutcomes {
         this.prefix = prefix;
     }
 
+    /** Registers the future, and returns a new request id for its entry. */
     String open(CompletableFuture<ControlResult> outcome) {
         String id = prefix + "-" + next.incrementAndGet();
         waiting.put(id, outcome);

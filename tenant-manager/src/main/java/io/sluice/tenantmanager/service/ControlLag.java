@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that this node has not applied a control entry that another node had applied {@link #MAX_S} seconds ago. That
- * entry may revoke an API key. Without a leader there are no new entries, so no node falls behind.
+ * Detects that this node lags behind the control log, which is the Raft log of tenants, API keys and definitions. The
+ * node lags if it has not applied an entry that another node had applied {@link #MAX_S} seconds ago. That entry may
+ * revoke an API key, so {@link LeaderWatch} then stops the node from serving clients.
  *
  * <p><em>Confined to:</em> one thread.
  */
@@ -13,7 +14,8 @@ final class ControlLag {
     static final int MAX_S = 10;
 
     private final ArrayDeque<Observation> recent = new ArrayDeque<>();
-    private long dueIndex;
+    /** The highest index that a node was known to have applied {@link #MAX_S} seconds ago. */
+    private long requiredIndex;
 
     private record Observation(long index, long atNs) {}
 
@@ -25,8 +27,8 @@ final class ControlLag {
     boolean isOverdue(long ownIndex, long heardIndex, long nowNs) {
         recent.add(new Observation(heardIndex, nowNs));
         while (nowNs - recent.element().atNs >= TimeUnit.SECONDS.toNanos(MAX_S)) {
-            dueIndex = recent.remove().index;
+            requiredIndex = recent.remove().index;
         }
-        return ownIndex < dueIndex;
+        return ownIndex < requiredIndex;
     }
 }

@@ -46,8 +46,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control shard on this node. It opens the control log, appends commands and returns their results. While the node
- * leads that shard, it also runs the background tasks, which include sending the changes to the data shards.
+ * Runs this node's replica of the control shard. That shard is a Raft log, the <em>control log</em>, which stores the
+ * cluster's metadata: tenants, plans, API keys and the definitions of queues. Messages are stored in the data shards.
+ *
+ * <p>This class opens the control log, appends commands to it and returns their results. While this node leads the
+ * control shard, it also runs the background work, such as sending new definitions to the data shards.
  *
  * <p>Safe for any thread; futures complete on the caller's Vert.x context.
  */
@@ -55,7 +58,8 @@ public final class ControlService implements AutoCloseable {
     /** Name of the control shard's log. */
     public static final String LOG_NAME = "control";
 
-    private static final long SHARDS_COUNT_WITHIN_MS = 1_000;
+    /** The time that the data shards get to count the heap of new definitions, before its reservation is released. */
+    private static final long HEAP_RELEASE_DELAY_MS = 1_000;
     private static final long PROPOSE_TIMEOUT_MS = 10_000;
 
     private final Vertx vertx;
@@ -181,7 +185,10 @@ public final class ControlService implements AutoCloseable {
         leaderWatch.start(leaderHeard, () -> log.status().appliedIndex(), heardIndex);
     }
 
-    /** Returns the minimum age of the tenant directory while it is stale or outdated, and otherwise 0. */
+    /**
+     * Returns a lower limit for the age of this node's copy of the tenants and API keys, while {@link LeaderWatch}
+     * marks it as stale or outdated. Otherwise returns 0.
+     */
     public long staleMs() {
         return leaderWatch.staleMs();
     }
@@ -232,7 +239,10 @@ public final class ControlService implements AutoCloseable {
         return preview(command, who, Set.of());
     }
 
-    /** Previews the command as if the offers and links in {@code unshared} were removed. */
+    /**
+     * Previews the command as if the offers and links in {@code unshared}, by which tenants share streams, were
+     * removed.
+     */
     public ControlResult preview(ControlCommand command, String who, Set<String> unshared) {
         ControlResult.Refused full = heap.growth(command).refused();
         return full != null ? full : machine.preview(command, ClientMade.of(command, state, shards), who, unshared);
@@ -247,9 +257,10 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * Appends the command to the control log, and returns its result. Fails with
-     * {@link io.sluice.log.api.NotLeaderException} if nothing was logged, or with {@link LogUnavailableException} if
-     * that is not known. Every command may be retried.
+     * Appends the command to the control log, and completes with its result once this node has applied it. Fails with
+     * {@link io.sluice.log.api.NotLeaderException} if the command was certainly not appended. Fails with
+     * {@link LogUnavailableException}, or times out after ten seconds, if that is not known. Every command may be
+     * retried.
      *
      * @param who the requester's name in the audit log
      * @param from the requester's remote address
@@ -265,7 +276,7 @@ public final class ControlService implements AutoCloseable {
                 : append(command, who, from).andThen(ended -> release(growth));
     }
 
-    /** Begins the work on a worker thread. */
+    /** Calls {@code work} on a worker thread, and completes with the result of the future that it returns. */
     public <T> Future<T> runOnWorker(Supplier<Future<T>> work) {
         return vertx.executeBlocking(work::get, false).compose(begun -> begun);
     }
@@ -273,7 +284,7 @@ public final class ControlService implements AutoCloseable {
     private void release(DefinitionHeap.Growth growth) {
         heap.logged(growth);
         if (growth.shardBytes() > 0) {
-            vertx.setTimer(SHARDS_COUNT_WITHIN_MS, fired -> heap.counted(growth));
+            vertx.setTimer(HEAP_RELEASE_DELAY_MS, fired -> heap.counted(growth));
         }
     }
 
@@ -299,7 +310,7 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * Appends a starting node's entry to the control log, and retries without a time limit. Fails only when this
+     * Appends the command that registers a starting node, and retries without a time limit. Fails only when this
      * service closes.
      *
      * @param patienceMs the time after which the command is appended again
@@ -316,8 +327,8 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * Returns the control shard's current machine time. It keeps advancing even if a clock was once ahead, because API
-     * keys would otherwise outlive their expiry.
+     * Returns the current time by the control log's clock. If a wall clock was once ahead, this time keeps advancing
+     * from there instead of waiting for the wall clock, because API keys would otherwise outlive their expiry.
      */
     public long nowMs() {
         clock.applied(state.timeMs());
@@ -346,7 +357,8 @@ public final class ControlService implements AutoCloseable {
     }
 
     /**
-     * Completes with true once none of the tasks awaits a data shard's confirmation, or with false after the timeout.
+     * Waits until the data shards have confirmed these {@link ShardTask}s. Completes with true once none of them is
+     * pending, or with false after the timeout.
      */
     public Future<Boolean> awaitTasks(List<Long> tasks, long timeoutMs) {
         CompletableFuture<Void> waiter = waiters.await(tasks);

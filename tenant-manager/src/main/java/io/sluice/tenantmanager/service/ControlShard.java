@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Connects the {@link ControlMachine} to the replicated log. For each entry, it decodes and applies the command,
- * updates the {@link TenantDirectory}, and notifies the listeners.
+ * Connects the {@link ControlMachine}, which is the state machine of tenants and definitions, to its Raft log. For each
+ * committed entry, this class decodes and applies the command, updates the {@link TenantDirectory} from which the
+ * gateway reads, and notifies the listeners.
  *
  * <p><i>Confined to:</i> the control shard's apply thread.
  */

@@ -9,13 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Marks the {@link TenantDirectory} when this node's control state may be out of date. Safe for any thread.
+ * Detects that this node's copy of the tenants and API keys may be out of date, so that the node does not accept a
+ * revoked API key. It marks that copy, the {@link TenantDirectory}, in two ways. Safe for any thread.
  *
  * <ul>
  *   <li>The directory is <em>stale</em> after five seconds without a leader of the control shard. The node then accepts
  *       no new clients.
- *   <li>It is <em>outdated</em> while the node lacks entries that others have applied ({@link ControlLag}). The node
- *       then serves no clients at all.
+ *   <li>It is <em>outdated</em> while the node lacks an entry of the control log that another node applied at least ten
+ *       seconds ago ({@link ControlLag}). The node then serves no clients at all.
  * </ul>
  */
 final class LeaderWatch implements AutoCloseable {
@@ -38,12 +39,12 @@ final class LeaderWatch implements AutoCloseable {
     void start(BooleanSupplier leaderHeard, LongSupplier ownIndex, LongSupplier heardIndex) {
         lastHeardNs = System.nanoTime();
         timer = vertx.setPeriodic(EVERY_MS, tick -> {
-            look(leaderHeard.getAsBoolean());
-            compare(ownIndex.getAsLong(), heardIndex.getAsLong());
+            checkLeader(leaderHeard.getAsBoolean());
+            checkLag(ownIndex.getAsLong(), heardIndex.getAsLong());
         });
     }
 
-    private void compare(long ownIndex, long heardIndex) {
+    private void checkLag(long ownIndex, long heardIndex) {
         boolean outdated = lag.isOverdue(ownIndex, heardIndex, System.nanoTime());
         if (outdated && !directory.isOutdated()) {
             LOG.warn(
@@ -58,7 +59,7 @@ final class LeaderWatch implements AutoCloseable {
         directory.outdated(outdated);
     }
 
-    private void look(boolean heard) {
+    private void checkLeader(boolean heard) {
         long nowNs = System.nanoTime();
         if (heard) {
             lastHeardNs = nowNs;

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
  * Appends entries to the control log from any node: directly if this node is the leader, and otherwise over the event
  * bus at {@code control@<leader>}.
  *
- * <p>It retries an entry only if that was certainly not logged. It returns no result of a command: the proposing node
- * gets that when it applies the entry. Safe for any thread.
+ * <p>An entry is retried only if it was certainly not appended, and for up to eight seconds. This class does not return
+ * the result of a command: the proposing node gets that when it applies the entry. Safe for any thread.
  */
 final class Proposals implements AutoCloseable {
     private static final Buffer NOTHING = Buffer.buffer();
@@ -49,7 +49,7 @@ final class Proposals implements AutoCloseable {
                 ? List.of()
                 : List.of(
                         vertx.eventBus().<Buffer>consumer(address(node), this::received),
-                        vertx.eventBus().<Long>consumer(barrierAddress(node), this::awaited));
+                        vertx.eventBus().<Long>consumer(barrierAddress(node), this::replyWhenApplied));
     }
 
     /** Returns the address at which a node replies once it has applied the control log up to a given index. */
@@ -78,15 +78,15 @@ final class Proposals implements AutoCloseable {
                         .toList());
     }
 
-    private void awaited(Message<Long> message) {
-        awaited(message, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SPREAD_MS));
+    private void replyWhenApplied(Message<Long> message) {
+        replyWhenApplied(message, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SPREAD_MS));
     }
 
-    private void awaited(Message<Long> message, long deadlineNs) {
+    private void replyWhenApplied(Message<Long> message, long deadlineNs) {
         if (log.status().appliedIndex() >= message.body()) {
             message.reply(null);
         } else if (System.nanoTime() - deadlineNs < 0) {
-            vertx.setTimer(SPREAD_POLL_MS, any -> awaited(message, deadlineNs));
+            vertx.setTimer(SPREAD_POLL_MS, any -> replyWhenApplied(message, deadlineNs));
         }
     }
 
@@ -95,8 +95,8 @@ final class Proposals implements AutoCloseable {
     }
 
     /**
-     * Completes when the entry is applied on the leader. Fails with {@link NotLeaderException} when it was certainly
-     * not logged, with {@link IllegalArgumentException} when it is too large, else with
+     * Appends the entry, and completes when the leader has applied it. Fails with {@link NotLeaderException} if it was
+     * certainly not appended, with {@link IllegalArgumentException} if it is too large, and otherwise with
      * {@link LogUnavailableException}.
      */
     Future<Void> propose(ByteBuffer entry) {
@@ -135,8 +135,9 @@ final class Proposals implements AutoCloseable {
     }
 
     /**
-     * Checks that the node is reachable by sending it an empty message. That fails at once if the node is down, so it
-     * is certain that nothing was logged. A request would wait for its timeout.
+     * Checks that the node is reachable, by sending it an empty message that needs no reply. If the node is down, this
+     * fails at once and before the entry is sent, so the entry can safely be retried. A request with the entry would
+     * instead wait for its timeout, and leave the outcome unknown.
      */
     private Future<Void> reach(String other) {
         return vertx.eventBus()

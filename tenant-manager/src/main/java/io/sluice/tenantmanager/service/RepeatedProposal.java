@@ -10,15 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Appends a command to the control log repeatedly, until this replica has applied any one of the copies. Safe for any
- * thread.
+ * Appends a command to the control log repeatedly, until this replica has applied any one of the copies. A starting
+ * node registers itself in this way. Safe for any thread.
  *
- * <p>A replica that lags applies each copy late, so the result of the first copy must still count. Further copies are
- * needed because an entry may be lost, or may arrive within a snapshot, which yields no result.
+ * <p>A replica that lags applies each copy late, so the result of the first copy must still count after later ones were
+ * sent. Further copies are needed because an entry may be lost. The replica may also receive a snapshot instead of the
+ * entry, and then gets no result for it.
  *
  * @param send appends one copy; all copies have the same request id
  * @param outcome completes when this replica applies a copy, or when the service closes
- * @param patienceMs the time between two copies, unless sending fails earlier
+ * @param patienceMs how long to wait for the result before the next copy, unless sending fails earlier
  * @param waiting receives the reason for the delay before each further copy
  */
 record RepeatedProposal(

@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks the requests that wait until the data shards have confirmed tasks of the control shard. Safe for any thread.
+ * Lets admin requests wait until their change has reached the data shards. A change creates <em>tasks</em> in the
+ * control state, such as defining a queue in its data shard. A task is pending until an entry of the control log
+ * records that shard's confirmation. Safe for any thread.
  */
 final class TaskWaiters {
     private final ControlState state;
@@ -24,7 +26,10 @@ final class TaskWaiters {
         this.directory = directory;
     }
 
-    /** Completes once none of the tasks is open, and the entry that closed the last one is applied as a whole. */
+    /**
+     * Completes once none of the tasks is pending, and the {@link TenantDirectory} reflects the entry that confirmed
+     * the last one.
+     */
     CompletableFuture<Void> await(List<Long> tasks) {
         Waiter waiter = new Waiter(List.copyOf(tasks), new CompletableFuture<>());
         long number = next.incrementAndGet();
@@ -39,8 +44,8 @@ final class TaskWaiters {
     }
 
     /**
-     * Completes the waiters whose tasks are closed. It is called on the apply thread after each entry or snapshot, once
-     * the directory is updated.
+     * Completes the waiters whose tasks are all confirmed. It is called on the apply thread after each entry or
+     * snapshot, once the directory is updated.
      */
     void applied() {
         waiting.forEach(this::check);

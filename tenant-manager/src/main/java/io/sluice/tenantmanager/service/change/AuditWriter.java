@@ -13,17 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit records of changes that were made outside the control log, such as a binding in a shard.
+ * Appends audit records to the control log for changes that were made elsewhere, such as a new binding in a data shard.
  *
- * <p><i>Invariants:</i> at most {@link #MAX_OPEN} records of one requester are being logged at a time, so a client that
- * binds thousands of queues at once cannot flood the control log. The requester's further changes are merged into one
- * record, which states their number. Safe for any thread.
+ * <p><i>Invariants:</i> at most {@link #MAX_IN_FLIGHT} records of one requester are being appended at a time, so a
+ * client that binds thousands of queues at once cannot flood the control log. The requester's further changes are
+ * merged into one record, which states their number. Safe for any thread.
  */
 final class AuditWriter {
     // Log collectors filter by the name that this logger was released with.
     private static final Logger LOG = LoggerFactory.getLogger("io.sluice.tenantmanager.service.AuditNotes");
 
-    private static final int MAX_OPEN = 8;
+    private static final int MAX_IN_FLIGHT = 8;
 
     /**
      * The maximum wait for a record. Data shards keep working while the control log has no leader, so their changes
@@ -32,11 +32,11 @@ final class AuditWriter {
     private static final long WAIT_MS = 1_000;
 
     private final BiFunction<Note, Requester, Future<?>> log;
-    private final Map<Writer, Open> open = new HashMap<>();
+    private final Map<Writer, InFlight> inFlight = new HashMap<>();
 
     private record Writer(String tenant, String who) {}
 
-    private static final class Open {
+    private static final class InFlight {
         private int count;
         private int mergedCount;
         private @Nullable Note merged;
@@ -73,8 +73,8 @@ final class AuditWriter {
     }
 
     private synchronized boolean begin(Writer writer, Note note) {
-        Open own = open.computeIfAbsent(writer, any -> new Open());
-        if (own.count < MAX_OPEN) {
+        InFlight own = inFlight.computeIfAbsent(writer, any -> new InFlight());
+        if (own.count < MAX_IN_FLIGHT) {
             own.count++;
             return true;
         }
@@ -85,11 +85,11 @@ final class AuditWriter {
 
     /** Ends one write, and returns the merged record to write next, if any. */
     private synchronized @Nullable Note end(Writer writer) {
-        Open own = Objects.requireNonNull(open.get(writer));
+        InFlight own = Objects.requireNonNull(inFlight.get(writer));
         Note first = own.merged;
         if (first == null) {
             if (--own.count == 0) {
-                open.remove(writer);
+                inFlight.remove(writer);
             }
             return null;
         }

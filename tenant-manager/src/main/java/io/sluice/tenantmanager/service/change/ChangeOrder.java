@@ -16,8 +16,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A requested change that has not been checked or made yet. Only {@link ChangeRequests#perform} may call the functions
- * that it contains.
+ * A requested administrative change that has not been checked or made yet. A caller builds one, and passes it to
+ * {@link ChangeRequests#perform}. Only that method may call the functions that it contains, so that no change bypasses
+ * the checks and the audit log.
  */
 public sealed interface ChangeOrder {
     static ChangeOrder of(ControlCommand command) {
@@ -25,17 +26,17 @@ public sealed interface ChangeOrder {
     }
 
     /**
-     * Returns the order that defines a temporary queue with its current options. That sets no route, and affects no
-     * other queue.
+     * Returns the order that turns a client's temporary queue into a defined one with its current options. That sets no
+     * new route and affects no other queue, so most checks are skipped.
      */
     static ChangeOrder definingTemporary(ControlCommand.PutQueue local) {
         return new Logged(local, null, true);
     }
 
     /**
-     * A change that the control log decides and records.
+     * A change that is appended to the control log, whose state machine accepts or refuses it.
      *
-     * @param atShards the work in the data shards after the command is logged; null if the control shard's tasks do all
+     * @param atShards the work in the data shards after the command is applied; null if the {@code Reconciler} does all
      *     of it
      * @param restates whether the command only repeats a temporary queue's options; see {@link #definingTemporary}
      */
@@ -51,9 +52,9 @@ public sealed interface ChangeOrder {
      * @param note the audit record
      * @param denial returns why an API key may not request the change, or null if it may
      * @param obstacle finds any other reason to refuse the change; null if there can be none
-     * @param forecast finds the messages that the change would drop; null if it drops none
+     * @param forecast finds the messages that the change would drop; null if they are not counted
      * @param act makes the change, and returns a refusal if a shard does not respond
-     * @param removal the items that the change takes away from clients
+     * @param removal searches for the clients that use what the change removes
      */
     record Direct(
             Note note,

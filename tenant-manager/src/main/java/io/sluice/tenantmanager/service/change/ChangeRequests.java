@@ -43,7 +43,8 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Checks, makes and audits every change that an operator or a tenant's API key requests, over any route or protocol.
+ * Checks, makes and audits every administrative change that an operator or a tenant's API key requests, over any route
+ * or protocol. A caller describes the change as a {@link ChangeOrder}, and passes it to {@link #perform}.
  * {@code ChangeDoorTest} fails if other code appends a request to the control log, or changes a shard. Safe for any
  * thread.
  */
@@ -137,8 +138,9 @@ public final class ChangeRequests {
     }
 
     /**
-     * Checks a change's permission, validity and quotas, and which messages it drops. Then makes the change and audits
-     * it. Quotas that the control state or a shard can count are checked there, in the step that makes the change.
+     * Checks a change's permission, validity and quotas, and which messages it drops. Unless it is refused or a dry
+     * run, then makes the change and audits it. Most quotas are checked only in that last step, by the shard that
+     * counts them.
      *
      * <p>Fails as {@link ControlService#propose} does.
      */
@@ -181,7 +183,7 @@ public final class ChangeRequests {
                 : steps.make(forecast);
     }
 
-    /** The steps of {@link #perform} that differ between logged and direct orders. */
+    /** The steps of {@link #perform} that differ between the two kinds of {@link ChangeOrder}. */
     private interface Steps {
         Future<Optional<Refused>> obstacle();
 
@@ -324,8 +326,8 @@ public final class ChangeRequests {
         public Future<Outcome> make(Forecast forecast) {
             List<Consequence> predicted = forecast.consequences();
             BiFunction<Done, Requester, Future<ControlResult>> atShards = order.atShards();
-            // A purge is logged only for its audit record. A purge that finds no messages must not displace another
-            // record.
+            // A purge is appended only for its audit record. The audit log is limited, so a purge that finds no
+            // messages is not appended.
             Future<ControlResult> decided = isPurge(command) && forecast.countedNothing()
                     ? Future.succeededFuture(forecast.result())
                     : shardChanges
@@ -357,7 +359,7 @@ public final class ChangeRequests {
                 .map(notReached -> new Outcome(done, predicted, inForce, notReached, /* count= */ 0)));
     }
 
-    /** Returns whether the command has started a placement. That moves many groups, so no request waits for its end. */
+    /** Returns whether the command has started to move a tenant's groups to other shards. No request waits for that. */
     private boolean isPlacing(ControlCommand command) {
         return command instanceof PlacementCommand.PlaceTenant place
                 && control.state().placements().tasks().containsKey(place.tenant());

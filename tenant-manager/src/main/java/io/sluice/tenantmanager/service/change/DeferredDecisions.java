@@ -17,8 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link ChangeOrder}s that cancel a scheduled message, or commit or roll back a prepared one. An order
- * succeeds only if the message has the requested outcome, which may come from an earlier decision. Safe for any thread.
+ * Builds the {@link ChangeOrder}s that decide on a <em>deferred</em> message: they cancel one that is scheduled for
+ * later, or commit or roll back one that a producer has prepared, as in a RocketMQ transaction. An order succeeds only
+ * if the message ends up with the requested outcome, which may come from an earlier decision. Safe for any thread.
  */
 public record DeferredDecisions(DataShards shards) {
     /** @param home partition 0 of the queue */

@@ -17,8 +17,8 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * Builds the {@link ChangeOrder}s that pause or resume the expiry of messages. Repeating one is harmless. Safe for any
- * thread.
+ * Builds the {@link ChangeOrder}s that set or release an <em>expiry hold</em>, during which no message of a queue or
+ * group expires. Repeating one is harmless. Safe for any thread.
  */
 public record ExpiryChanges(ControlState state, DataShards shards) {
     /**
@@ -40,8 +40,8 @@ public record ExpiryChanges(ControlState state, DataShards shards) {
     }
 
     /**
-     * Refuses the request if the queue does not exist. A report has a row for each queue whose expiry is paused, so an
-     * empty report shows that.
+     * Returns a refusal if the queue does not exist. It is called after the hold was sent. A report has a row for each
+     * queue whose expiry is paused, so an empty report means that the shard has no such queue.
      */
     private Future<DirectResult> unlessMissing(List<ExpiryReports.Scope> scopes, String queue) {
         return new ExpiryReports(shards, state)

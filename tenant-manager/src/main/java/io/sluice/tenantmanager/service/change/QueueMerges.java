@@ -23,9 +23,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Merges a soft-deleted queue into its successor, which is the queue that has taken its name. The old queue is
- * undeleted with the role of a merge source, its shards redrive its messages, and it is deleted when it is empty. The
- * source queue is the only state of a merge, so any node can continue one. Safe for any thread.
+ * Implements {@code queue undelete --merge}, which moves the messages of a soft-deleted queue into its
+ * <em>successor</em>, the queue that has taken its name. The old queue is undeleted under an internal name as the
+ * merge's <em>source</em>. Its shards then move (redrive) its messages, and it is deleted when it is empty. The source
+ * queue is the only state of a merge, so any node can continue one. Safe for any thread.
  */
 public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, ChangeRequests changes) {
     private static final long POLL_MS = 100;
@@ -41,7 +42,8 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     public record Progress(long remaining, long delayed, boolean finished) {}
 
     /**
-     * Returns the name for the source of a new merge. From format version 6 on, it avoids the names of existing queues.
+     * Returns the internal name for the source of a new merge. Once the cluster has format version 6, it avoids the
+     * names of existing queues.
      */
     public String freeName(GroupRecord group, String successor) {
         String free = QueueSurvey.mergeName(successor);
@@ -54,8 +56,9 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     }
 
     /**
-     * Finds the source of the merge that is in progress. In format version 5 a source has no role in its record, so
-     * only the audit log or its redrive distinguishes it from a client's queue of the same name.
+     * Finds the source of the merge that is in progress. Format version 5 does not mark a source in its definition. A
+     * queue with the internal name then counts as the source only if the audit log shows the merge, or its last redrive
+     * went to the successor. Otherwise it may be a client's queue.
      *
      * @param begunIds the ids of the deletions whose merges the audit log shows
      */
@@ -89,9 +92,9 @@ public record QueueMerges(Vertx vertx, ControlState state, DataShards shards, Ch
     }
 
     /**
-     * Waits up to two seconds for the source to become empty, and deletes it if it does.
+     * Waits about two seconds for the source to become empty, and deletes it if it does.
      *
-     * @param requester the requester for which {@link Redrives#merge} has been performed
+     * @param requester the requester that has passed the permission check of {@link #redrive}; it is not checked again
      */
     public Future<Progress> finish(TenantRecord tenant, String group, String source, Requester requester) {
         var delete = ChangeOrder.of(new ControlCommand.DeleteQueue(tenant.name(), group, source));

@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until the messages that were redriven by position have left the outboxes for their target partitions. Safe for
- * any thread.
+ * Lets a request that redrives single messages wait until they are in their target queue. A message that belongs in
+ * another partition first waits in an <em>outbox</em> of its shard, so this class polls the outboxes until none has a
+ * redriven message. Safe for any thread.
  */
 public record RedriveArrivals(Vertx vertx, ControlState state, DataShards shards) {
     private static final long FIRST_PAUSE_MS = 5;
     private static final long MAX_WAIT_MS = 2_000;
 
     /**
-     * Waits for the messages. The future never fails, since they are stored either way. The wait times out if a
-     * partition is full or unavailable.
+     * Waits up to two seconds, which can pass if a partition is full or unavailable. The future never fails, since the
+     * messages are stored either way.
      */
     public Future<Void> await(Redrives.Source from) {
         GroupRecord group = from.group();

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the message count and the rate of a redrive among partitions, in proportion to their ready messages. It has
- * no side effects.
+ * Splits one redrive, which moves dead letters to another queue, into a command for each partition. It divides the
+ * message count and the rate in proportion to the partitions' ready messages. It has no side effects.
  *
  * @param waiting the number of ready messages in each partition
  */

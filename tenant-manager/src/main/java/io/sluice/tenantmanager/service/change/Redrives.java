@@ -32,8 +32,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link ChangeOrder}s that redrive a queue's messages to other queues, stop a redrive, or discard single
- * messages. Safe for any thread.
+ * Builds the {@link ChangeOrder}s that start or stop a <em>redrive</em>, or discard single messages. A redrive moves
+ * the messages of a work queue, usually dead letters, back to the queue that they came from or to another queue of the
+ * same group. Safe for any thread.
  */
 public record Redrives(DataShards shards) {
     /**
@@ -81,8 +82,8 @@ public record Redrives(DataShards shards) {
     }
 
     /**
-     * Returns the order that starts a redrive, which then continues in the background. The order's count is the number
-     * of messages to redrive.
+     * Returns the order that starts a redrive, which then continues in the background unless it names single positions.
+     * The count in its result is the number of messages to redrive.
      */
     public ChangeOrder start(Source from, Order order) {
         Refused invalid = invalid(from, order.to());
@@ -111,8 +112,8 @@ public record Redrives(DataShards shards) {
     }
 
     /**
-     * Returns the order that continues a merge. The shards begin one by themselves, but stop if the successor is
-     * deleted.
+     * Returns the order that resumes the redrive of a merge; see {@link QueueMerges}. The shards start that redrive by
+     * themselves, but stop it if its target, the successor, is deleted.
      */
     ChangeOrder.Direct merge(Source from, String successor) {
         Function<QueuePart, RedriveCommand> command = part -> {
@@ -279,7 +280,7 @@ public record Redrives(DataShards shards) {
                                 .map(ran ? DirectResult.CHANGED : DirectResult.UNRECORDED)));
     }
 
-    /** Returns the order that drops the messages at these positions. Its count is the number of dropped messages. */
+    /** Returns the order that drops the messages at these positions. Its result has the number of dropped messages. */
     public ChangeOrder discard(Source from, List<Long> positions) {
         return order(
                 from,

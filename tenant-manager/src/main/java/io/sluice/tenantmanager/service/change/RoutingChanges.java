@@ -38,7 +38,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the {@link ChangeOrder}s that change exchanges, bindings and policies. Safe for any thread. */
+/**
+ * Builds the {@link ChangeOrder}s that change exchanges, bindings and policies, for the admin API and for AMQP clients.
+ * Only the data shard of a queue group stores these, so the control log gets just an audit record. Safe for any thread.
+ */
 public final class RoutingChanges {
     private final ControlState state;
     private final DataShards shards;
@@ -97,8 +100,8 @@ public final class RoutingChanges {
     }
 
     /**
-     * Copies a change of a policy to the partitions in sibling groups. A partition that does not respond now gets its
-     * policy later from {@code PartitionUpkeep}.
+     * Copies a change of a policy to the queues' partitions other than 0. A partition that does not respond now gets
+     * its policy later from {@code PartitionUpkeep}.
      */
     private Future<Void> syncPartitionPolicies(GroupRecord group, RoutingChange change) {
         return change.feature() == FormatFeature.POLICIES
@@ -137,8 +140,8 @@ public final class RoutingChanges {
 
     /**
      * Returns whether a client's change gets an audit record. It does unless it concerns a temporary exchange or queue.
-     * Earlier format versions record none, because their shards cannot distinguish a change from the declarations that
-     * clients repeat at each start.
+     * Until the cluster enables {@link FormatFeature#GUARDED_CHANGES}, no change gets one, because the shards cannot
+     * distinguish a change from the declarations that clients repeat at each start.
      */
     private boolean isAudited(String tenantName, String group, RoutingChange change) {
         TenantRecord tenant = state.tenant(tenantName);

@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The options of a safe change, which is refused if it drops messages or removes something that clients use.
+ * The options of {@code --safe}, which makes {@link ChangeRequests} refuse a change that drops messages or removes
+ * something that clients use.
  *
  * @param reportsUses whether the response lists the removed things that are in use
  * @param refusesHarm whether the change is refused if it drops a message, or removes something that is or may be in use
- * @param checksSettings whether a harmful limit or option counts as harm. Otherwise it is only a warning, since callers
- *     of earlier releases do not order their requests for that check
- * @param allowedItems the names of the items that the change may harm nevertheless
+ * @param checksSettings whether a harmful limit or option counts as harm. Otherwise it is only a warning. Callers of
+ *     earlier releases do not ask for this check, since the order of their requests could fail it
+ * @param allowedItems the names from {@code --allow}: the queues and other items that the change may harm nevertheless
  * @param assumed the changes that a dry run treats as made
  */
 public record SafetyOptions(
@@ -44,11 +45,12 @@ public record SafetyOptions(
         return new Forecast(forecast.result(), forecast.consequences(), uses);
     }
 
+    /** Returns the refusal for the first loss or use that is not allowed, if this request refuses harm. */
     Optional<Refused> refusal(Forecast forecast) {
         if (!refusesHarm) {
             return Optional.empty();
         } else if (forecast.result() instanceof Refused refused) {
-            // This node may lag, and the log would then make a change that nobody has checked.
+            // This node may lag, so the control log might accept the command, whose losses were never counted.
             return Optional.of(refused);
         }
         return Stream.concat(

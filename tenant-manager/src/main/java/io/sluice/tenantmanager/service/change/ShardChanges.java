@@ -58,8 +58,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the {@link ChangeOrder}s for state that only the data shards have: messages, subscriptions, transactions,
- * temporary queues and session state. Safe for any thread.
+ * Builds the {@link ChangeOrder}s for state that only the data shards have: messages, subscriptions, transactions, the
+ * temporary queues that clients create, and the stored sessions of clients. The methods that return an order change
+ * nothing; the caller passes it to {@link ChangeRequests#perform}. Safe for any thread.
  */
 public final class ShardChanges {
     private static final int LOCKOUT_WITHIN_MS = 20_000;
@@ -91,8 +92,9 @@ public final class ShardChanges {
     }
 
     /**
-     * Announces to the tenant's groups that the command will lock its clients out, so that their auto-delete queues
-     * survive. The future never fails, since an unavailable shard must not prevent a lockout.
+     * If the command suspends or soft-deletes a tenant, announces to its groups that their clients will be
+     * disconnected. Their auto-delete queues would otherwise be deleted with their last consumer. The future never
+     * fails, since an unavailable shard must not prevent the command.
      */
     Future<?> before(ControlCommand command) {
         boolean locksOut = command instanceof ControlCommand.SuspendTenant suspend && suspend.suspended()
@@ -112,7 +114,7 @@ public final class ShardChanges {
     /**
      * Returns the order that drops the messages of a queue.
      *
-     * @param anew see {@link DataShards#purgeQueue}
+     * @param anew whether the purge also drops pulled, unacked messages, and resets the queue's duplicate detection
      */
     public ChangeOrder purge(ControlCommand.PurgeQueue command, boolean anew) {
         boolean firstAlone = Partitions.numberIn(command.group()) == 0;
@@ -164,8 +166,8 @@ public final class ShardChanges {
     }
 
     /**
-     * Returns an order that logs the command, and then calls each partition's shard exactly once. A later retry would
-     * drop messages that have arrived in the meantime.
+     * Returns an order that appends the command to the control log, and then calls each partition's shard at most once.
+     * A later retry would drop messages that have arrived in the meantime.
      */
     private static ChangeOrder drop(
             ControlCommand command,
@@ -224,7 +226,8 @@ public final class ShardChanges {
     }
 
     /**
-     * Returns the order that moves a link past a message that its target refuses.
+     * Returns the order that makes a link skip a message that its target queue refuses. A link copies another tenant's
+     * stream into a queue of the tenant {@code reader}.
      *
      * @param target the partition that the step names
      */
@@ -337,8 +340,8 @@ public final class ShardChanges {
     }
 
     /**
-     * Returns the order that removes the messages before an offset from one partition of a stream. Its count is the
-     * first offset afterwards.
+     * Returns the order that removes the messages before an offset from one partition of a stream. The count in its
+     * result is the first offset afterwards.
      *
      * @param isDue returns whether this truncation gets an audit record
      */
@@ -450,8 +453,8 @@ public final class ShardChanges {
     }
 
     /**
-     * Returns an order that changes nothing. It lets a request be refused for what the deletion would drop, before the
-     * request takes its first step.
+     * Returns an order that changes nothing, but has the checks and the forecast of soft-deleting a temporary queue.
+     * That deletion takes several steps, and this order lets it be refused before the first.
      */
     public ChangeOrder checkSoftDeleteTemporary(TenantRecord tenant, SoftDeleteCommand.RetireItem retire) {
         return new Direct(

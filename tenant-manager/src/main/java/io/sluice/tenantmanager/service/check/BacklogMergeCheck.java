@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Refuses a change of a queue's type if its tenant lacks the heap for the {@link BacklogMerge}. The merge is one
- * command, so it cannot pause at the limit, as other work does (docs/adr/0290). Forcing the request does not override
- * the refusal.
+ * Refuses a change of a queue's type if its tenant lacks the heap for it. Such a change can merge the queue's separate
+ * backlogs in the heap; see {@link BacklogMerge}. The shard does that within one command, so it cannot pause when the
+ * tenant reaches its heap limit (docs/adr/0290). {@code --force} does not override the refusal.
  *
  * <p>Safe for any thread.
  *

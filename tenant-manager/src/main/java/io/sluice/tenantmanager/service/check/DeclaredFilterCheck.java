@@ -27,10 +27,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks the declarations of subscriptions that already exist with another filter or selector. The control shard cannot
- * check this, since consumers create subscriptions in the data shard. Before {@link FormatFeature#CHANGED_MATCHES},
- * each such declaration is refused: the subscription would keep its old filter, and miss the messages that the
- * declaration asks for. From then on, {@link MatchChangeCheck} decides.
+ * Checks a definition that declares a subscription which already exists with another filter or selector. The control
+ * shard cannot detect that, since consumers also create subscriptions, directly in the data shard. So
+ * {@code ChangeRequests} runs this check first, which queries the data shards.
+ *
+ * <p>Until the cluster enables {@link FormatFeature#CHANGED_MATCHES}, a subscription's filter and selector cannot
+ * change. Such a definition is then refused, because the subscription would miss the messages that the declaration asks
+ * for. Once that feature is enabled, {@link MatchChangeCheck} decides.
  *
  * <p>Safe for any thread.
  */
@@ -43,7 +46,7 @@ public final class DeclaredFilterCheck {
         this.shards = shards;
     }
 
-    /** Completes with the first refusal, if there is one. */
+    /** Completes with the first refusal, if there is one. A shard that does not respond also causes a refusal. */
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         boolean declares = NamedQueues.of(command)
                 .anyMatch(spec -> spec.options().containsKey(QueueOption.SUBSCRIPTIONS.label())

@@ -16,15 +16,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Refuses a change of filters or selectors that a shard cannot make now, or that would block the shard for too long.
- * Also refuses such a change together with a change of the queue type, whose forecast assumes the present filters.
- * Each instance serves one request.
+ * Refuses a change of a subscription's <em>match</em>, which is its filter and selector, if a data shard cannot make
+ * the change now or would be blocked by it for too long. Also refuses it together with a change of the queue type,
+ * because the forecast of that change assumes the present filters. {@link DeclaredFilterCheck} creates an instance for
+ * each request.
  */
 final class MatchChangeCheck {
     private final DataShards shards;
     private final Requester requester;
 
-    /** The runs that each partition would copy for all its subscriptions, by the partition's address. */
+    /**
+     * The work that the request causes in each partition, by its address. A changed subscription needs its own copy of
+     * the backlog that it shares with others, which is counted in <em>runs</em> of adjacent messages.
+     */
     private final Map<String, Long> copiedRuns = new HashMap<>();
 
     MatchChangeCheck(DataShards shards, Requester requester) {

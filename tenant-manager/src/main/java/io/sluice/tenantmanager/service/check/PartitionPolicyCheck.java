@@ -28,8 +28,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a policy that cannot apply to a matching partitioned queue, and a partitioned queue to which its matching
- * policy cannot apply. Safe for any thread.
+ * Refuses a RabbitMQ-style policy that matches a partitioned queue but cannot apply to it, whether the request changes
+ * the policy or the queue. A partitioned queue cannot have a dead-letter exchange. Until the cluster has format version
+ * 5, it takes no policy at all. Safe for any thread.
  */
 public record PartitionPolicyCheck(ControlService control, DataShards shards) {
     /** Limits the pattern matching that one request causes in a group. */

@@ -29,12 +29,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses a change by which an API key would send messages along a route of another party's policy, and so gain access
- * that its own permissions deny. Only the shard stores the policies, so this check reads them from there. Safe for any
- * thread.
+ * Prevents privilege escalation through policies. A policy that someone else has set may route messages to a
+ * dead-letter or alternate exchange. This check refuses a change by which an API key would send messages along such a
+ * route, and so gain access that its own permissions deny. Only the data shard stores the policies, so the check reads
+ * them from there. Safe for any thread.
  */
 public record PolicyRouteCheck(ControlService control, DataShards shards) {
-    /** Checks the change of one policy, which can make other policies take effect. */
+    /**
+     * Checks the change of one policy. Only one policy applies to a queue, so the change can make another take effect.
+     */
     public static Future<Optional<Refused>> check(
             DataShards shards, GroupRecord group, RoutingChange change, Requester requester) {
         Principal key = requester.key();
@@ -49,7 +52,10 @@ public record PolicyRouteCheck(ControlService control, DataShards shards) {
                 .otherwise(failure -> Optional.of(requester.shardUnavailable(group, failure)));
     }
 
-    /** Checks queue options that would push the messages of a queue into a policy's dead-letter exchange. */
+    /**
+     * Checks new queue options, such as a shorter TTL, that would send more messages to a policy's dead-letter
+     * exchange.
+     */
     public Future<Optional<Refused>> check(ControlCommand command, Requester requester) {
         Future<Optional<Refused>> found = Future.succeededFuture(Optional.empty());
         Principal key = requester.key();

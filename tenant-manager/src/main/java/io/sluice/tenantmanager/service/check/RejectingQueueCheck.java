@@ -15,8 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a length policy that would drop messages of a queue whose client declared {@code x-overflow=reject-publish}.
- * For a queue without a maximum length, format 3 stored that argument only in a label, and shards have no labels.
+ * Refuses a policy with a length limit that would drop messages of a queue whose client declared
+ * {@code x-overflow=reject-publish}.
+ *
+ * <p>This concerns only queues that were declared without a maximum length in format version 3. That version stored the
+ * argument only in a label of the definition. Data shards do not get labels, so the shard would apply the policy's
+ * default and drop the oldest messages.
  */
 public final class RejectingQueueCheck {
     /** Limits the pattern matching of one request. Further queues count as matching. */

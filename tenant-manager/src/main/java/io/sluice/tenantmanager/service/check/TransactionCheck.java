@@ -80,7 +80,7 @@ public record TransactionCheck(ControlService control, DataShards shards) {
 
     /**
      * Searches the group for a transaction that blocks the change. If the shard does not respond, a forced change still
-     * proceeds. So does a move, since a group that may move to memory has no stream.
+     * proceeds. So does a move to memory, since only a group without streams may move there.
      */
     private Future<Optional<ControlResult.Refused>> check(
             GroupRecord home, boolean moves, Set<String> streams, Requester requester) {

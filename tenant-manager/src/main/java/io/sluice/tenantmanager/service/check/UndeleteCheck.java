@@ -38,8 +38,8 @@ import java.util.function.Supplier;
  */
 public record UndeleteCheck(Vertx vertx, ControlService control, DataShards shards, LongUnaryOperator storedBytes) {
     /**
-     * The wait before a failed quota check is repeated. By then, the usage reports include the deletion itself, and
-     * whatever has freed capacity for the undeletion.
+     * The wait before a failed quota check is repeated once. Usage is reported periodically, so the first check may
+     * still count the deleted item itself, or data that the tenant has just removed to make the undeletion fit.
      */
     private static final long NEXT_REPORT_MS = 2_500;
 

@@ -50,8 +50,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the calls with which clients of other brokers' protocols create, change, delete and inspect queues. The calls
- * count against the tenant's limit of operations.
+ * Serves the calls with which clients of other brokers' protocols, such as Kafka's admin client, create, change, delete
+ * and inspect queues. It passes each change to {@link ChangeRequests}, and translates the result into a {@link Verdict}
+ * for the protocol adapter. The calls count against the tenant's rate limit of operations.
  */
 public final class ClientQueues implements QueueAdmin {
     private static final long RETRY_MS = 1_000;
@@ -128,7 +129,7 @@ public final class ClientQueues implements QueueAdmin {
                             queue.group(),
                             spec,
                             parts(caller, queue).isEmpty() ? PutQueue.Mode.CREATE : PutQueue.Mode.PUT);
-            return charged(
+            return rateLimited(
                     caller,
                     () -> changes.perform(ChangeOrder.of(command), requester(caller), PerformOptions.DRY_RUN)
                             .map(outcome -> verdict(outcome.result())));
@@ -165,8 +166,8 @@ public final class ClientQueues implements QueueAdmin {
     }
 
     /**
-     * Performs the command. A request that only adds partitions is forced, because a Kafka client expects its message
-     * keys to move, and has no way to confirm that.
+     * Performs the command. A request that only adds partitions counts as forced. That change can break the order of
+     * message keys and so may need {@code force}, but a Kafka client expects the effect and cannot send that flag.
      */
     private Future<Verdict> perform(Caller caller, ControlCommand command) {
         boolean grows = command instanceof PutQueue put
@@ -176,7 +177,7 @@ public final class ClientQueues implements QueueAdmin {
     }
 
     private Future<Verdict> perform(Requester requester, Caller caller, ChangeOrder order) {
-        return charged(
+        return rateLimited(
                 caller,
                 () -> changes.perform(order, requester, PerformOptions.UNREPORTED)
                         .map(outcome -> outcome.result() instanceof ControlResult.Done && !outcome.confirmed()
@@ -194,19 +195,20 @@ public final class ClientQueues implements QueueAdmin {
 
     @Override
     public Future<Verdict> redrive(Caller caller, QueueAddress from, String to, int perSecond) {
-        return charged(
+        return rateLimited(
                 caller,
                 () -> redrives.begin(requester(caller), from, to, perSecond).map(ClientQueues::verdict));
     }
 
     @Override
     public Future<Verdict> stopRedrive(Caller caller, QueueAddress from) {
-        return charged(caller, () -> redrives.stop(requester(caller), from).map(ClientQueues::verdict));
+        return rateLimited(caller, () -> redrives.stop(requester(caller), from).map(ClientQueues::verdict));
     }
 
     @Override
     public Future<LastRedrive> lastRedrive(Caller caller, QueueAddress from) {
-        return charged(caller, refused -> new LastRedrive(refused, null), () -> redrives.last(requester(caller), from));
+        return rateLimited(
+                caller, refused -> new LastRedrive(refused, null), () -> redrives.last(requester(caller), from));
     }
 
     @Override
@@ -215,7 +217,7 @@ public final class ClientQueues implements QueueAdmin {
         if (parts.isEmpty() || !parts.get(0).queue().ready()) {
             return Future.succeededFuture(none(refused(ErrorCode.NOT_FOUND, "there is no queue " + queue)));
         }
-        return charged(
+        return rateLimited(
                 caller,
                 ClientQueues::none,
                 () -> new PartitionStats(shards)
@@ -235,7 +237,7 @@ public final class ClientQueues implements QueueAdmin {
                                 .andThen(done -> all.put(wanted.getKey(), done.result())))
                         .toList())
                 .map(Verdict.ADMITTED);
-        return charged(caller, each).map(verdict -> {
+        return rateLimited(caller, each).map(verdict -> {
             offsets.keySet().forEach(queue -> all.putIfAbsent(queue, new Truncated(verdict, 0)));
             return all;
         });
@@ -267,7 +269,7 @@ public final class ClientQueues implements QueueAdmin {
             return Future.succeededFuture(new ConsumerGroupList(Verdict.ADMITTED, List.of()));
         }
         Function<Verdict, ConsumerGroupList> none = refused -> new ConsumerGroupList(refused, List.of());
-        return charged(
+        return rateLimited(
                 caller,
                 none,
                 () -> consumerGroupsAfter(home, "", new ArrayList<>())
@@ -308,7 +310,7 @@ public final class ClientQueues implements QueueAdmin {
 
     private <P> Future<Paged<P>> page(Caller caller, Supplier<Future<P>> question) {
         Function<Verdict, Paged<P>> none = refused -> new Paged<>(refused, null);
-        return charged(
+        return rateLimited(
                 caller,
                 none,
                 () -> Surveys.withTimeout(question.get())
@@ -325,16 +327,16 @@ public final class ClientQueues implements QueueAdmin {
         return new Requester(caller.key(), caller.from());
     }
 
-    private Future<Verdict> charged(Caller caller, Supplier<Future<Verdict>> change) {
-        return charged(caller, wait -> wait, () -> change.get().recover(ClientQueues::unavailable));
+    private Future<Verdict> rateLimited(Caller caller, Supplier<Future<Verdict>> change) {
+        return rateLimited(caller, wait -> wait, () -> change.get().recover(ClientQueues::unavailable));
     }
 
     /**
-     * Runs the request as one of the tenant's operations.
+     * Runs the request, unless the tenant is over its rate limit of operations or has too many requests in progress.
      *
      * @param refuse creates the response for a tenant that is over its limit
      */
-    private <T> Future<T> charged(Caller caller, Function<Verdict, T> refuse, Supplier<Future<T>> request) {
+    private <T> Future<T> rateLimited(Caller caller, Function<Verdict, T> refuse, Supplier<Future<T>> request) {
         long tenantId = caller.key().tenantId();
         Verdict.Refused wait = operations.open(tenantId);
         return wait != null

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Starts, stops and reports redrives for clients of other brokers' protocols, which name a queue by its address. */
+/**
+ * Starts, stops and reports redrives for clients of other brokers' protocols, such as the message move tasks of SQS. A
+ * <em>redrive</em> moves dead letters back to the queue that they came from, or to another queue.
+ */
 final class ClientRedrives {
     private final ControlState state;
     private final ChangeRequests changes;

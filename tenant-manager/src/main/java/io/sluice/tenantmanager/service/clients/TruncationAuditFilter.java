@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decides which truncations of streams get an audit record. Kafka Streams truncates twice a minute, which would
- * displace the other audit records of its API key. So a node records each pair of API key and stream once a day. Safe
- * for any thread.
+ * Decides which truncations of streams (Kafka's {@code DeleteRecords}) get an audit record. Kafka Streams truncates
+ * twice a minute. The audit log has a limited size, so these records would displace the API key's other ones. A node
+ * therefore records each pair of API key and stream once a day, as long as it remembers the pair. Safe for any thread.
  */
 final class TruncationAuditFilter {
     private static final long PERIOD_MS = TimeUnit.DAYS.toMillis(1);

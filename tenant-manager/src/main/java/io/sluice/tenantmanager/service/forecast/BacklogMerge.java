@@ -10,18 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of a queue's type that merges its backlogs in the heap, in one command: those of its lanes, or of its
- * filters if it becomes a state queue. Immutable.
+ * Estimates the heap that a change of a queue's type needs. A work queue stores a separate backlog for each priority or
+ * fairness key (a <em>lane</em>), and a topic one for each filter. When a work queue changes its type, or any queue
+ * becomes a state queue, the shard merges these backlogs in the heap, within one command.
+ *
+ * <p>The cost depends on the number of <em>runs</em>, each of which refers to adjacent messages of one log entry.
+ * Immutable.
  *
  * @param queue the queue or partition before the change
  */
 public record BacklogMerge(GroupRecord group, QueueRecord queue) {
-    /** The heap of one merged run, which may have a message key. In a work queue it also has a priority. */
+    /** The heap of one merged run. A work queue's run is larger, since it also has a priority. */
     private static final int TOPIC_RUN_BYTES = 10;
 
     private static final int LANE_RUN_BYTES = 16;
     private static final int SMALL_MESSAGE_BYTES = 16;
 
+    /** Returns one merge for each partition whose new queue type needs one. */
     public static List<BacklogMerge> between(TenantRecord before, TenantRecord after) {
         List<BacklogMerge> merges = new ArrayList<>();
         for (GroupRecord group : before.groups().values()) {
@@ -44,7 +49,7 @@ public record BacklogMerge(GroupRecord group, QueueRecord queue) {
         return group.name() + "/" + queue.name();
     }
 
-    /** Completes with the number of consolidated runs that the merge loads. */
+    /** Completes with the number of runs that the merge must load from disk into the heap. */
     public Future<Long> runs(Surveys surveys) {
         return surveys.interleavedRuns(group, queue.id());
     }

@@ -4,14 +4,15 @@ import io.sluice.tenantmanager.service.inspect.Surveys;
 import java.util.List;
 
 /**
- * One effect of a change on messages or clients, as a dry run lists it.
+ * One effect of a planned change on messages or clients, as a dry run lists it.
  *
  * @param what the description; if it concerns a queue or group, it begins with that address and a colon
  * @param drops whether consumers lose messages, even if the change can be undone
  * @param messages the maximum number of affected messages, or {@link #UNCOUNTED}
  * @param undoCommand the command line that undoes the change, or empty
- * @param needsForce whether the change is refused unless it is forced
- * @param item the name by which a safe change can allow this effect; empty until {@code Removal} sets it
+ * @param needsForce whether the change is refused without {@code --force}
+ * @param item the name by which {@code --allow} permits this effect under {@code --safe}; empty until {@code Removal}
+ *     sets it
  * @param subscriptionPath the names of the group, the queue and the subscription if the item is that subscription;
  *     otherwise empty
  */

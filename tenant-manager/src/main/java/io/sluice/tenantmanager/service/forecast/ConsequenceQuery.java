@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A request to the shard of one group that finds consequences of a change. It is sent only when {@code ask} is called.
+ * A query, not yet sent, that finds the effects of a planned change on the messages of one queue group.
+ * {@link Consequences} sends it to the group's data shard by calling {@code ask}.
  *
  * @param ifUnavailable what happens to the change if the shard does not respond
  */
@@ -15,7 +16,7 @@ record ConsequenceQuery(GroupRecord group, IfUnavailable ifUnavailable, Supplier
     enum IfUnavailable {
         /** The change goes ahead, since it hardly ever drops messages. */
         PASS,
-        /** The change counts as one that drops messages. */
+        /** The forecast reports an uncounted loss, for which {@code --keep-messages} and {@code --safe} refuse. */
         WARN,
         /** The change is refused, unless it is forced. */
         REFUSE

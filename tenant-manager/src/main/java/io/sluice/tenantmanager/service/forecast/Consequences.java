@@ -31,10 +31,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds what a change would do to messages, for all kinds of changes. It asks the data shards before the change is
- * logged, since a shard cannot refuse a definition afterwards. Safe for any thread.
+ * Predicts what a change would do to stored messages, as a {@link Forecast}. A dry run shows the forecast, and a real
+ * request may be refused because of it.
+ *
+ * <p>This class collects {@link ConsequenceQuery}s from one helper for each kind of change, and sends them to the data
+ * shards. That must happen before the change is appended to the control log, since a data shard cannot refuse it
+ * afterwards. Safe for any thread.
  */
 public final class Consequences {
+    /** The successful result of a change that creates or alters no definition. */
     public static final Done NO_DEFINITION = new Done(/* created= */ false, null, List.of(), List.of(), /* index= */ 0);
 
     private final ControlService control;
@@ -69,7 +74,11 @@ public final class Consequences {
                 || DeletionConsequences.tenantOf(command) != null;
     }
 
-    /** Forecasts what the command would do now, if the offers and links in {@code unshared} were removed. */
+    /**
+     * Forecasts what the command would do now.
+     *
+     * @param unshared the offers and links between tenants that the forecast treats as already removed
+     */
     public Future<Forecast> of(ControlCommand command, Requester requester, Set<String> unshared) {
         ControlResult result = control.preview(command, requester.auditName(), unshared);
         if (command instanceof OffboardingCommand.PurgeTenant purge) {
@@ -93,7 +102,7 @@ public final class Consequences {
             queries.addAll(GrowthConsequences.about(shards, before, after));
             queries.addAll(sinks.about(before, after));
             queries.addAll(new MatchConsequences(surveys).about(before, after));
-            queries.addAll(new RefillConsequences(surveys).about(before, after));
+            queries.addAll(new BacklogMergeConsequences(surveys).about(before, after));
             queries.addAll(new UndeletionConsequences(surveys).about(command, after));
             queries.addAll(aboutMoves(done, after));
         }
@@ -104,6 +113,7 @@ public final class Consequences {
         });
     }
 
+    /** Returns the losses of earlier soft-deleted items that would be erased to free capacity for this deletion. */
     private Future<List<Consequence>> displaced(ControlCommand command, TenantRecord tenant) {
         KeptContents kept = command instanceof SoftDeleteCommand.RetireItem retire
                 ? retire.contents()
@@ -168,7 +178,7 @@ public final class Consequences {
                 requester);
     }
 
-    /** Runs the queries for a change that the control shard does not decide, and returns their forecast. */
+    /** Runs the queries for a change that is no command of the control log, and returns their forecast. */
     public static Future<Forecast> runQueries(List<ConsequenceQuery> queries, Requester requester) {
         return runQueries(new Forecast(NO_DEFINITION, new ArrayList<>()), queries, requester);
     }

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds a note on how many of the messages that a purge or deletion drops are scheduled or prepared. A queue's depth
- * does not include them, so the count of dropped messages would otherwise be surprising. Safe for any thread.
+ * Adds a note on <em>deferred</em> messages to the forecast of a purge or deletion. These are scheduled for a later
+ * time, or prepared and waiting for a commit. A queue's depth does not include them, so the count of dropped messages
+ * would otherwise be surprising. Safe for any thread.
  */
 record DeferredNotes(ControlState state, DataShards shards) {
     private static final int QUEUES_PER_QUERY = 100;

@@ -29,7 +29,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the messages that a deletion, a purge or a seek drops. Safe for any thread. */
+/**
+ * Counts the messages that a deletion, a purge or a subscription's seek would drop, for the forecast of
+ * {@link Consequences}. {@link #known} returns the losses that need no query, and the other methods mostly return
+ * queries for the data shards.
+ *
+ * <p>A <em>soft-deleted</em> queue, group or subscription can be undeleted until it is <em>erased</em>. Safe for any
+ * thread.
+ */
 record DeletionConsequences(Surveys surveys) {
     /** Returns the name of the tenant in which the command deletes or purges something, or null. */
     static @Nullable String tenantOf(ControlCommand command) {
@@ -63,47 +70,47 @@ record DeletionConsequences(Surveys surveys) {
             return erase.ids().stream()
                     .map(surveys.state().offboarding().items().of(tenant.id())::get)
                     .filter(Objects::nonNull)
-                    .flatMap(item -> Stream.concat(Stream.of(item), keptIn(tenant, item)))
+                    .flatMap(item -> Stream.concat(Stream.of(item), erasedWith(tenant, item)))
                     .distinct()
                     .map(DeletionConsequences::erased)
                     .toList();
         } else if (command instanceof ControlCommand.DeleteGroup delete) {
             return Stream.ofNullable(tenant.groups().get(delete.group()))
-                    .flatMap(group -> keptQueues(tenant, group))
+                    .flatMap(group -> softDeletedIn(tenant, group))
                     .map(DeletionConsequences::erased)
                     .toList();
         } else if (command instanceof ControlCommand.DeleteQueue delete) {
             return tenant.parts(delete.group(), delete.queue()).stream()
-                    .flatMap(part -> keptSubscriptions(part.queue()))
+                    .flatMap(part -> softDeletedSubscriptions(part.queue()))
                     .map(DeletionConsequences::erased)
                     .toList();
         } else if (command instanceof ControlCommand.DeleteTenant) {
-            return kept(tenant).map(DeletionConsequences::erased).toList();
+            return softDeleted(tenant).map(DeletionConsequences::erased).toList();
         }
         return List.of();
     }
 
-    private Stream<DeletedItem> kept(TenantRecord tenant) {
+    private Stream<DeletedItem> softDeleted(TenantRecord tenant) {
         return surveys.state().offboarding().items().of(tenant.id()).values().stream()
                 .filter(DeletedItem::mayHaveMessages);
     }
 
     /** Returns the other soft-deleted items that are erased with this one. */
-    private Stream<DeletedItem> keptIn(TenantRecord tenant, DeletedItem item) {
+    private Stream<DeletedItem> erasedWith(TenantRecord tenant, DeletedItem item) {
         if (item.isGroup()) {
-            return keptQueues(tenant, item.home());
+            return softDeletedIn(tenant, item.home());
         }
-        return item.isSubscription() ? Stream.empty() : keptSubscriptions(item.queueIn(item.home()));
+        return item.isSubscription() ? Stream.empty() : softDeletedSubscriptions(item.queueIn(item.home()));
     }
 
-    private Stream<DeletedItem> keptSubscriptions(QueueRecord queue) {
+    private Stream<DeletedItem> softDeletedSubscriptions(QueueRecord queue) {
         return surveys.state().offboarding().items().subscriptionsOf(queue.id()).stream()
                 .filter(DeletedItem::mayHaveMessages);
     }
 
     /** Returns the losses of the soft-deleted subscriptions that are erased because their queue's type changes. */
     List<Consequence> erasedByForm(TenantRecord after) {
-        return kept(after)
+        return softDeleted(after)
                 .filter(DeletedItem::isSubscription)
                 .filter(item -> {
                     QueueRecord was = item.queueIn(item.home());
@@ -115,8 +122,8 @@ record DeletionConsequences(Surveys surveys) {
     }
 
     /** Returns the soft-deleted items within the group, which are erased with it. */
-    private Stream<DeletedItem> keptQueues(TenantRecord tenant, GroupRecord group) {
-        return kept(tenant).filter(item -> !item.isGroup() && item.home().id() == group.id());
+    private Stream<DeletedItem> softDeletedIn(TenantRecord tenant, GroupRecord group) {
+        return softDeleted(tenant).filter(item -> !item.isGroup() && item.home().id() == group.id());
     }
 
     static Consequence purgedTenant(OffboardingCommand.PurgeTenant purge) {
@@ -145,6 +152,7 @@ record DeletionConsequences(Surveys surveys) {
                 : plural(messages, "message");
     }
 
+    /** Returns the queries that count the command's losses in the data shards. */
     Stream<ConsequenceQuery> about(ControlCommand command, TenantRecord tenant) {
         if (command instanceof OffboardingCommand.RetireTenant) {
             return tenant.homeGroups().values().stream()

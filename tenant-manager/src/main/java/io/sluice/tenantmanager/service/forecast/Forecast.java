@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The predicted result of a change that has not been made yet.
+ * The predicted result of an administrative change that has not been made yet. A dry run returns it, and
+ * {@code ChangeRequests} may refuse a real request because of it.
  *
- * @param result the control machine's preview of the change, or a refusal
+ * @param result the result that the command would have on this node's control state, or a refusal
  * @param consequences what the change would do to messages and clients
  * @param uses what it would remove although clients use it; empty unless the request asks for that
  */
 public record Forecast(ControlResult result, List<Consequence> consequences, List<UseFinding> uses) {
-    /** The field of a refusal by {@link #refusalOfNewQueue}. */
+    /** The value of {@code Refused.field} in a refusal by {@link #refusalOfNewQueue}. */
     public static final String TEMPORARY_QUEUE_FIELD = "local queue";
 
     public Forecast(ControlResult result, List<Consequence> consequences) {
@@ -21,8 +22,9 @@ public record Forecast(ControlResult result, List<Consequence> consequences, Lis
     }
 
     /**
-     * Returns the reason why the change must not be attempted. A refusal by this node's preview alone usually does not
-     * count: the node may lag, so the control log decides.
+     * Returns the reason why the change must not be attempted, if any. If only this node's preview refuses the command,
+     * it is usually still proposed, since this node's state may lag behind the control log. With {@code keepMessages}
+     * it is not, because its losses have not been counted.
      *
      * @param keepMessages whether the change must drop no messages
      */
@@ -37,7 +39,7 @@ public record Forecast(ControlResult result, List<Consequence> consequences, Lis
                 .map(each -> refusal(each, keepMessages && each.drops()));
     }
 
-    /** Returns whether the shards have counted, and found no message that the change would drop. */
+    /** Returns whether there are consequences, but none that drops a message. For a purge, the queue is then empty. */
     public boolean countedNothing() {
         return !consequences.isEmpty() && consequences.stream().noneMatch(Consequence::drops);
     }

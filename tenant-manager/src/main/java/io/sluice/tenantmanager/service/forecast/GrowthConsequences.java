@@ -16,12 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes what added partitions do to an existing queue. Stored messages stay where they are, but message keys change
- * their partition. Safe for any thread.
+ * Forecasts what adding partitions does to an existing queue. Stored messages stay where they are, but many message
+ * keys then map to another partition, which can break their order and their duplicate detection. Safe for any thread.
  */
 final class GrowthConsequences {
     private GrowthConsequences() {}
 
+    /** Returns the consequences that follow from the two definitions alone. */
     static List<Consequence> of(TenantRecord before, TenantRecord after) {
         List<Consequence> found = new ArrayList<>();
         for (GroupRecord group : before.homeGroups().values()) {

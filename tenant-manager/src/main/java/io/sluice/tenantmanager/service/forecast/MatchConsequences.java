@@ -8,7 +8,11 @@ import io.sluice.tenantmanager.service.inspect.MatchChange;
 import io.sluice.tenantmanager.service.inspect.Surveys;
 import java.util.List;
 
-/** Finds what a new filter or selector does to the messages of an existing subscription. Safe for any thread. */
+/**
+ * Forecasts what a new <em>match</em> does to the unread messages of an existing subscription. The match consists of
+ * its filter on the message key and its selector. Unread messages can be skipped unless the new match provably includes
+ * the old one. Safe for any thread.
+ */
 record MatchConsequences(Surveys surveys) {
 
     List<ConsequenceQuery> about(TenantRecord before, TenantRecord after) {

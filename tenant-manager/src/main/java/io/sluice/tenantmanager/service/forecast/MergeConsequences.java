@@ -26,11 +26,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the messages that a merge drops or puts at risk. A merge moves the messages of a soft-deleted queue, the
- * source, into the successor, which is the queue that now has its name. Safe for any thread.
+ * Forecasts the messages that {@code queue undelete --merge} drops or puts at risk. Such a <em>merge</em> moves the
+ * messages of a soft-deleted queue, the <em>source</em>, into the <em>successor</em>, which is the queue that now has
+ * its name. The TTL and length limits of both can drop messages meanwhile. Safe for any thread.
  *
  * @param sources the partitions of the source
- * @param begins whether the source is still soft-deleted
+ * @param begins true if the merge has yet to begin, so that the source is still soft-deleted
  */
 public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String successor, boolean begins) {
     private static final String RAISE_LIMIT = ", so raise its limit first";
@@ -49,13 +50,18 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         return sources.stream()
                 .map(source -> new ConsequenceQuery(
                         source.group(),
-                        isExposed(source) ? ConsequenceQuery.IfUnavailable.REFUSE : ConsequenceQuery.IfUnavailable.WARN,
+                        mayMatchPolicy(source)
+                                ? ConsequenceQuery.IfUnavailable.REFUSE
+                                : ConsequenceQuery.IfUnavailable.WARN,
                         () -> ask(source)))
                 .toList();
     }
 
-    /** Returns whether the source is about to get the policy of its internal name, as it does in format version 5. */
-    private boolean isExposed(QueuePart source) {
+    /**
+     * Returns whether a policy may match the source by accident. A source is undeleted under an internal name, and
+     * format version 5 matches policies against that name.
+     */
+    private boolean mayMatchPolicy(QueuePart source) {
         return begins && !source.queue().role().hasOrigin();
     }
 
@@ -86,11 +92,11 @@ public record MergeConsequences(Surveys surveys, List<QueuePart> sources, String
         }
         QueueSurvey.Surveyed row = from.queues().get(0);
         String subject = part.group().name() + "/" + successor + ": ";
-        // The shard has freed a source of format 5 from its policy, although its record has no role.
+        // A source from format 5 has no role in its record, but a newer shard treats it as if it had.
         QueueRecord queue =
                 surveys.state().has(FormatFeature.QUEUE_ROLES) ? part.queue().withMergesInto(successor) : part.queue();
         Side source = new Side(policies.effective(queue), row.messages(), row.bytes());
-        PolicySpec policy = isExposed(part) ? policies.choose(queue, queue.options()) : null;
+        PolicySpec policy = mayMatchPolicy(part) ? policies.choose(queue, queue.options()) : null;
         long foreign = policy == null ? 0 : droppedByPolicy(source, queue.options(), row.excess());
         if (policy != null && foreign > 0) {
             String what = subject + "before format version " + FormatFeature.QUEUE_ROLES.since() + ", policy '"

@@ -29,8 +29,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the messages that a new definition or policy drops: by another queue type, by lower limits, by a shorter time
- * to live, or by replacing a temporary queue. Safe for any thread.
+ * Forecasts the messages that new queue options or a new policy would drop: by another queue type, by lower length
+ * limits, by a shorter time to live, or by compaction.
+ *
+ * <p>It also covers a newly defined queue that has the name of a <em>temporary queue</em>, which a client has created.
+ * The definition either <em>takes over</em> that queue with its messages, or replaces it. Safe for any thread.
  */
 record OptionConsequences(Surveys surveys) {
     private static final int MAX_SUBSCRIPTIONS = 1_000;
@@ -46,7 +49,12 @@ record OptionConsequences(Surveys surveys) {
             QueueOption.PRIORITY,
             QueueOption.CONSUMER_MODE);
 
-    /** @param undeletes whether the added queues have messages of their own */
+    /**
+     * Returns the queries for the queues whose definitions differ.
+     *
+     * @param undeletes whether the added queues are undeleted ones, which cannot take over a temporary queue because
+     *     they have messages of their own
+     */
     List<ConsequenceQuery> about(TenantRecord before, TenantRecord after, boolean undeletes) {
         List<ConsequenceQuery> queries = new ArrayList<>();
         for (GroupRecord group : before.groups().values()) {
@@ -89,7 +97,8 @@ record OptionConsequences(Surveys surveys) {
     }
 
     /**
-     * Returns the losses by compaction. Only the log has the message keys, so all messages but the last count as lost.
+     * Returns the worst-case losses by compaction. Counting the distinct message keys would need a read of all
+     * messages, so all messages but the last count as lost.
      */
     private static List<Consequence> compacted(GroupRecord group, List<QueueSurvey.Surveyed> queues) {
         return queues.stream()
@@ -102,8 +111,8 @@ record OptionConsequences(Surveys surveys) {
     }
 
     /**
-     * Returns whether the options differ in more than {@code paused}. Many options decide which policy a queue gets,
-     * but that one never does.
+     * Returns whether the options differ in more than {@code paused}. Any other option might make another policy apply
+     * to the queue, and so needs a query.
      */
     private static boolean differ(QueueOptions before, QueueOptions after) {
         return !before.equals(after)
@@ -111,7 +120,7 @@ record OptionConsequences(Surveys surveys) {
                         .equals(after);
     }
 
-    /** Returns one query for the home group, and one for each of its siblings. */
+    /** Returns one query for the policy's group, and one for each sibling group that contains further partitions. */
     List<ConsequenceQuery> ofPolicy(GroupRecord home, RoutingChange change) {
         ControlState state = surveys.state();
         TenantRecord tenant = state.has(FormatFeature.PARTITION_POLICIES) ? state.ownerOf(home.id()) : null;
@@ -214,8 +223,8 @@ record OptionConsequences(Surveys surveys) {
     }
 
     /**
-     * Returns the loss of results that wait in other groups' outboxes. They refer to the temporary queue by its id,
-     * which the defined queue does not keep.
+     * Returns the loss of messages that transactions in other groups have published to the temporary queue, and that
+     * still wait in those groups' outboxes. They refer to the queue by its id, and the defined queue gets another id.
      */
     private static Stream<Consequence> orphaned(GroupRecord group, QueueSurvey.Surveyed local, long results) {
         String what = address(group, local) + ": drops " + plural(results, "result")

@@ -15,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes what a change of the queue type does to one queue, from the queue's current statistics. It has no side
- * effects, and an instance serves one computation.
+ * Forecasts what happens to the messages and consumers of one queue when it changes between work queue, topic, stream
+ * and state queue. It computes that from the queue's current statistics. It has no side effects, and an instance serves
+ * one call of {@link #list}.
  */
 final class QueueTypeConsequences {
 
@@ -31,7 +32,10 @@ final class QueueTypeConsequences {
 
     private final long storedBytes;
 
-    /** The part of {@code stored} that waits in outboxes. Any subscription may get these messages. */
+    /**
+     * The part of {@code stored} that is confirmed but has not entered the queue yet. Any subscription may get these
+     * messages.
+     */
     private final long waiting;
 
     /** The number of scheduled and prepared messages, which are not part of {@code stored}. */

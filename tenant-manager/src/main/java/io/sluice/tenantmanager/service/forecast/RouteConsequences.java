@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds what a change does to delayed messages and dead letters that an exchange has not routed yet. Their target
- * queues are unknown until then, so every message counts whose route may depend on something that the change removes.
- * Safe for any thread.
+ * Forecasts what a change does to delayed messages and dead letters that an exchange has not routed yet. Their target
+ * queues are unknown until then. So a message counts as at risk if its route may depend on a queue, binding or exchange
+ * that the change removes. Safe for any thread.
  *
- * <p>Run these requests before the queues are counted. A message that is routed in between then counts twice, and none
- * is missed.
+ * <p>Run these queries before those that count the queues. A message that is routed in between then counts twice, and
+ * none is missed.
  */
 record RouteConsequences(Surveys surveys) {
     private static final byte[] NO_CHANGE = new byte[0];
@@ -40,7 +40,8 @@ record RouteConsequences(Surveys surveys) {
     }
 
     /**
-     * Returns the query for the deletion of a queue or group. Only a home group has exchanges.
+     * Returns the query for the deletion of a queue or group. The sibling groups, which contain further partitions,
+     * have no exchanges and need no query.
      *
      * @param queue empty for the whole group
      */

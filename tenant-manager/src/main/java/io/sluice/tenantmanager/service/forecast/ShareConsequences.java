@@ -10,7 +10,10 @@ import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Adds to a forecast the links that a deletion stops, and the links that miss the messages of a purge. */
+/**
+ * Adds the effects on <em>links</em> to a forecast. A link copies a stream that one tenant has offered into a queue of
+ * another tenant. It stops if either queue is deleted, and misses the messages that a purge of the stream drops.
+ */
 record ShareConsequences(Shares shares, TenantRecord before) {
 
     Forecast addTo(Forecast forecast, ControlCommand command) {

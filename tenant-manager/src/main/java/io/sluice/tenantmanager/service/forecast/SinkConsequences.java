@@ -17,9 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the running sink connectors that new definitions would stop. A sink is an ordinary client, so it is recognized
- * by two things: a checkpoint {@code NAME.TOKEN} in a state queue of its group, and the subscription {@code NAME}. Safe
- * for any thread.
+ * Forecasts which running connectors a new definition would stop. A sink, which copies a queue into another system,
+ * stops if that queue gets partitions or another queue type. Sinks and sources also stop if that happens to the state
+ * queue in which they store their positions.
+ *
+ * <p>A connector is an ordinary client, so it is recognized by its subscriptions. It consumes its checkpoint
+ * {@code NAME.TOKEN} from a state queue of the group, and a sink reads through the subscription {@code NAME}. Safe for
+ * any thread.
  */
 record SinkConsequences(DataShards shards) {
     private static final Pattern CHECKPOINT = Pattern.compile("([a-z0-9-]{1,40})\\.[0-9a-f]{12,16}");

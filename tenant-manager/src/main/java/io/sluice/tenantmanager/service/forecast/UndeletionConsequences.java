@@ -12,12 +12,16 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * Finds the messages that a queue, group or subscription loses when it is undeleted, as by a time to live or a limit.
- * Safe for any thread.
+ * Forecasts the messages that a soft-deleted queue, group or subscription would lose when it is undeleted, because a
+ * time to live or a length limit then applies to them. Safe for any thread.
  */
 record UndeletionConsequences(Surveys surveys) {
 
-    /** @param after the tenant as the command leaves it */
+    /**
+     * Returns the queries for an undeletion, and none for other commands.
+     *
+     * @param after the tenant as the command leaves it
+     */
     List<ConsequenceQuery> about(ControlCommand command, TenantRecord after) {
         if (command instanceof SoftDeleteCommand.UndeleteSubscription to) {
             return after.parts(to.group(), to.queue()).stream()

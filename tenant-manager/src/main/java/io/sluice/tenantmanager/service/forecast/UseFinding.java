@@ -1,9 +1,10 @@
 package io.sluice.tenantmanager.service.forecast;
 
 /**
- * A finding that a change would remove or restrict something that clients use, or may use.
+ * A finding that a change would remove or restrict something that clients use, or may use. A dry run lists the
+ * findings, and a request with {@code --safe} may be refused for them.
  *
- * @param item the name of the removed thing; see {@code ItemNames}
+ * @param item the name by which {@code --allow} permits the change nevertheless; see {@code ItemNames}
  * @param what describes the thing and the evidence, for people
  * @param known false if the use could be neither confirmed nor ruled out
  * @param tenant the tenant that the change of a plan would harm; empty for other changes
@@ -11,12 +12,13 @@ package io.sluice.tenantmanager.service.forecast;
 public record UseFinding(String item, String what, boolean known, Kind kind, String tenant) {
     private static final long MINUTE_MS = 60_000;
 
-    /** Decides which safe changes the finding stops. */
+    /** Decides whether {@code --safe} refuses the change. */
     public enum Kind {
-        /** Stops every safe change. */
+        /** Something in use is removed. Refused under {@code --safe}. */
         LOSS,
-        /** A harmful limit or option. It stops only a request that asks for the check of settings. */
+        /** A harmful limit or option. Refused under {@code --safe} only if the request also checks settings. */
         SETTING,
+        /** Reported, but never refused. */
         WARNING
     }
 
@@ -57,7 +59,7 @@ public record UseFinding(String item, String what, boolean known, Kind kind, Str
         return "last used " + span(idleMs) + " ago";
     }
 
-    /** Describes the last use in a suspended tenant, whose groups' idle clocks are stopped. */
+    /** Describes the last use in a suspended tenant. The time since the suspension does not count as idle time. */
     public static String lastUsedBeforeSuspension(long idleMs) {
         return "last used " + span(idleMs) + " before the tenant's suspension";
     }

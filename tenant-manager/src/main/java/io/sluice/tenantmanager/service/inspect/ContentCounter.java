@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the messages and bytes that a tenant stores, with one request to a data shard at a time. Safe for any thread.
+ * Counts the messages, bytes and heap of a whole tenant in the data shards, for its deletion or purge. Queue groups in
+ * memory are left out. Safe for any thread.
  */
 public final class ContentCounter {
     private static final int QUEUES_PER_QUERY = 100;
@@ -75,8 +76,8 @@ public final class ContentCounter {
     }
 
     /**
-     * Counts the messages of delayed exchanges. These are counted first, then outboxes, then queues, which is the order
-     * in which messages move.
+     * Counts the messages of delayed exchanges. Messages move from there through outboxes into queues, and are counted
+     * in that order, so that none is missed while it moves.
      */
     private Future<Long> delayed(TenantRecord tenant) {
         Surveys surveys = new Surveys(state, shards);

@@ -10,10 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The admin API's report of the messages in some groups that are overdue for expiry, or will expire. Immutable.
+ * The admin API's report of the <em>overdue</em> messages in some queue groups, which are past their expiry time but
+ * still stored. They accumulate while a queue is out of service, as in a suspended tenant, or while an operator has
+ * paused its expiry with an <em>expiry hold</em>. The report also counts how many of them expire as soon as their queue
+ * is in service. Immutable.
  *
  * @param rows one for each queue, named {@code group/queue}
- * @param complete false if a shard did not respond in time
+ * @param complete false if a shard did not respond in time, or the cluster's format version has no expiry holds
  */
 public record ExpiryReport(List<ExpiryPage.Row> rows, boolean complete) {
     private static final int MAX_ROWS = 1_000;

@@ -18,7 +18,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Builds an {@link ExpiryReport} from the responses of the data shards. Safe for any thread. */
+/**
+ * Queries the data shards for the messages that are past their expiry time but still stored, and builds an
+ * {@link ExpiryReport}. Safe for any thread.
+ */
 public final class ExpiryReports {
     public static final String NEEDS_FORMAT =
             "an expiry hold needs format version " + FormatFeature.EXPIRY_HOLDS.since() + ": " + FormatVersion.REMEDY;
@@ -55,7 +58,8 @@ public final class ExpiryReports {
     }
 
     /**
-     * Collects the report. The future never fails, because an unavailable shard must not prevent a tenant's resumption.
+     * Collects the report. The future never fails, because the request that resumes a suspended tenant includes a
+     * report, and an unavailable shard must not fail that request.
      */
     public Future<ExpiryReport> report(List<Scope> scopes) {
         if (!state.has(FormatFeature.EXPIRY_HOLDS)) {
@@ -79,6 +83,7 @@ public final class ExpiryReports {
                 });
     }
 
+    /** Runs the step for one scope at a time, and stops at the first failure. */
     public static Future<Void> sequentially(List<Scope> scopes, Function<Scope, Future<Void>> step) {
         return Future.future(done -> next(scopes.iterator(), step, done));
     }

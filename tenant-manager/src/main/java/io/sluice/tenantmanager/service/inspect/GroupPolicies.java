@@ -11,7 +11,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the policies of a group from its shard, page by page. Safe for any thread. */
+/** Reads the RabbitMQ-style policies of a queue group from its data shard, page by page. Safe for any thread. */
 public final class GroupPolicies {
     private static final int PAGE_SIZE = 200;
 

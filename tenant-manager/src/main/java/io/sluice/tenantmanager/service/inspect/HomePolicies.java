@@ -22,8 +22,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the policies of a home group, read from its shard. It finds the policy that applies to a partitioned queue,
- * by the same rules as the machine uses for partition 0. It needs format version 5. Immutable.
+ * A copy of a queue group's RabbitMQ-style policies, which determines the policy of a queue outside the data shard. It
+ * follows the same rules as the shard's state machine. The checks of planned changes use it, and so does the copying of
+ * a policy to all partitions of a queue.
+ *
+ * <p>Policies are stored in the <em>home group</em>, which contains partition 0 of each queue. This class needs format
+ * version 5. Immutable.
  */
 public final class HomePolicies {
     private static final int PAGE_SIZE = 200;
@@ -31,9 +35,14 @@ public final class HomePolicies {
     private final List<Ranked> ranked;
     private final boolean everHadAny;
 
-    private record Ranked(PolicySpec spec, NamePattern pattern, Set<PolicyTarget> targets, boolean reaches) {
-        Ranked(PolicySpec spec, boolean reaches) {
-            this(spec, NamePattern.compile(spec.pattern()), spec.targets(), reaches);
+    /**
+     * A policy with its compiled pattern.
+     *
+     * @param forPartitions false for a policy from before format version 5, which skips partitioned queues
+     */
+    private record Ranked(PolicySpec spec, NamePattern pattern, Set<PolicyTarget> targets, boolean forPartitions) {
+        Ranked(PolicySpec spec, boolean forPartitions) {
+            this(spec, NamePattern.compile(spec.pattern()), spec.targets(), forPartitions);
         }
     }
 
@@ -91,9 +100,9 @@ public final class HomePolicies {
 
     /** Returns the policy that applies to each partition of the queue, or null. */
     public @Nullable PolicySpec choose(QueueRecord queue, QueueOptions own) {
-        Ranked first = strongest(queue, own);
+        Ranked first = firstMatch(queue, own);
         boolean applies =
-                first != null && (Partitions.count(own) == 1 || first.reaches && first.spec.fitsPartitions(own));
+                first != null && (Partitions.count(own) == 1 || first.forPartitions && first.spec.fitsPartitions(own));
         return first != null && applies ? queue.role().restrict(first.spec) : null;
     }
 
@@ -103,10 +112,13 @@ public final class HomePolicies {
         return policy == null ? queue.options() : policy.over(queue.options());
     }
 
-    /** Returns the policy that would change the queue if it had no partitions, but was put before format version 5. */
+    /**
+     * Returns the policy that would change the queue if it had no partitions, or null. It finds only a policy that
+     * skips partitioned queues, because it was created before the cluster had format version 5.
+     */
     public @Nullable PolicySpec skippedOldPolicy(QueueRecord queue, QueueOptions own) {
-        Ranked first = strongest(queue, own);
-        return first != null && !first.reaches && !first.spec.over(own).equals(own) ? first.spec : null;
+        Ranked first = firstMatch(queue, own);
+        return first != null && !first.forPartitions && !first.spec.over(own).equals(own) ? first.spec : null;
     }
 
     /** Returns the alternate exchange that the policy of an exchange gives it, or an empty string. */
@@ -122,7 +134,7 @@ public final class HomePolicies {
         return ranked.stream().map(Ranked::spec).toList();
     }
 
-    private @Nullable Ranked strongest(QueueRecord queue, QueueOptions own) {
+    private @Nullable Ranked firstMatch(QueueRecord queue, QueueOptions own) {
         PolicyTarget target = PolicyTarget.of(own);
         String name = queue.role().policyName(queue.name(), own);
         if (target == null || name == null) {

@@ -20,9 +20,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A new or changed declaration of a subscription. If the subscription already exists with another filter or selector,
- * the declaration changes these. Only the shards can determine that, since consumers create subscriptions too. Safe for
- * any thread.
+ * A new or changed declaration of a subscription in a tenant's definition, which may change the subscription's
+ * <em>match</em>: its filter on the message key, and its selector.
+ *
+ * <p>The definitions alone do not show whether the match changes, since consumers create subscriptions too.
+ * {@link #survey} therefore reads the present match from the data shards, and {@link #widens} compares it with the
+ * declared one. Safe for any thread.
  */
 public final class MatchChange {
     private final List<QueuePart> parts;
@@ -52,7 +55,9 @@ public final class MatchChange {
         this.name = name;
     }
 
-    /** Returns the declarations that differ, in the queues that could have named subscriptions before. */
+    /**
+     * Returns the new and changed declarations in existing queues, except in work queues, which have no subscriptions.
+     */
     public static List<MatchChange> between(TenantRecord before, TenantRecord after) {
         List<MatchChange> changes = new ArrayList<>();
         for (GroupRecord group : after.homeGroups().values()) {

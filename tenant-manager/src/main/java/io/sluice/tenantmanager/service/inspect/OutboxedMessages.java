@@ -24,11 +24,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The confirmed messages that are bound for the queues of one group, but still wait in outboxes in any shard.
- * Immutable.
+ * Counts the confirmed messages that are on their way to the queues of one queue group. Such a message waits in an
+ * <em>outbox</em>, possibly in another shard, until its target queue accepts it. A forecast must count it, although the
+ * queue does not have it yet. Immutable.
  *
- * <p>Read them before the queues are counted. A message that arrives in between then counts twice, and none is missed.
- * Before format version 5, none are found.
+ * <p>Read the outboxes before the queues. A message that arrives in between then counts twice, and none is missed.
+ * Until the cluster has format version 5, no messages are found.
  *
  * @param byQueue the waiting messages by the id of their target queue
  */

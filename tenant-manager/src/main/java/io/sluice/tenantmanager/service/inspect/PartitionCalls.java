@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Makes one call for each partition, with a timeout. Different shards are called in parallel. Each shard gets one call
- * at a time, since it applies no entries while it serves one. Safe for any thread.
+ * Sends one query or command for each partition of a queue to its data shard, with a timeout. Different shards are
+ * called in parallel. Each shard gets one call at a time, since it applies no log entries while it serves a query. Safe
+ * for any thread.
  */
 public final class PartitionCalls {
     /** How long a call waits for the response of its shard. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Combines the statistics of a queue's partitions into those of the whole queue. A consumer of the whole queue appears
- * in each partition, so the number of consumers is the maximum and not the sum. Offsets and lanes are left out, since
- * they have no meaning outside their partition. It has no side effects.
+ * in each partition, so the number of consumers is the maximum and not the sum. Offsets, and the backlogs by priority
+ * or fairness key, are left out, since they have no meaning outside their partition. It has no side effects.
  */
 public final class PartitionSums {
     private PartitionSums() {}

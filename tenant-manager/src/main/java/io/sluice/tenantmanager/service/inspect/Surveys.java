@@ -38,9 +38,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a shard how many messages the queues of a group have, and how many a proposed change would drop. It joins the
- * pages of the {@link QueueSurvey}, and includes the {@link OutboxedMessages} of the queues. Before format version 4,
- * it estimates the result from the queues' statistics, and overstates a loss when in doubt. Safe for any thread.
+ * Runs <em>surveys</em>: read-only queries that ask a data shard how many messages the queues of a group have, and how
+ * many a proposed change would drop. Dry runs and the checks before a change rely on them.
+ *
+ * <p>This class joins the pages of a {@link QueueSurvey}, and includes the messages that are still on their way to the
+ * queues ({@link OutboxedMessages}). Until the cluster has format version 4, it estimates the result from the queues'
+ * statistics, and overstates a loss when in doubt. Safe for any thread.
  */
 public record Surveys(ControlState state, DataShards shards) {
     /** The result of a count that the shard cannot provide. */
@@ -49,10 +52,12 @@ public record Surveys(ControlState state, DataShards shards) {
     private static final int QUEUES_PER_QUERY = 100;
     private static final long PAGE_WAIT_MS = 3_000;
 
+    /** Returns whether the shards can count a change's losses. Otherwise the results are estimates. */
     public boolean isExact() {
         return state.has(FormatFeature.KEPT_QUEUES);
     }
 
+    /** Counts the messages that are on their way to the group's queues. */
     public Future<OutboxedMessages> inbound(GroupRecord group) {
         return OutboxedMessages.at(group, state, shards);
     }
@@ -108,7 +113,10 @@ public record Surveys(ControlState state, DataShards shards) {
                 : inParts(group, queues, new byte[0]);
     }
 
-    /** Returns the home group of a sibling group whose queues take policies, and otherwise null. */
+    /**
+     * Returns the home group, which stores the policies, if this is a sibling group with further partitions of its
+     * queues. Returns null for other groups, and while the cluster's format version gives partitions no policies.
+     */
     private @Nullable GroupRecord homeOf(GroupRecord group) {
         TenantRecord tenant =
                 group.isSibling() && state.has(FormatFeature.PARTITION_POLICIES) ? state.ownerOf(group.id()) : null;
@@ -139,7 +147,9 @@ public record Surveys(ControlState state, DataShards shards) {
         return policy == null ? new RoutingChange.DeletePolicy("") : new RoutingChange.PutPolicy(policy);
     }
 
-    /** Surveys one partition of a soft-deleted queue as if it were undeleted with that record. */
+    /**
+     * Surveys one partition of a soft-deleted queue as if it were undeleted with the name and options in {@code part}.
+     */
     public Future<QueueSurvey> afterUndelete(QueuePart part, String formerName) {
         GroupRecord group = part.group();
         QueueRecord queue = part.queue();
@@ -226,18 +236,22 @@ public record Surveys(ControlState state, DataShards shards) {
                                 row -> row.id() == sessionStateId && StoredConsumerGroup.isCoordinator(row.keyName())));
     }
 
+    /** Counts the messages that would be dropped with a client's stored session, or returns {@link #UNCOUNTED}. */
     public Future<Long> messagesOfSessionState(GroupRecord group, long sessionStateId) {
         return isExact()
                 ? pages(group, List.of(), new byte[0], sessionStateId).map(QueueSurvey::messages)
                 : Future.succeededFuture(UNCOUNTED);
     }
 
-    /** Counts the messages of a subject that depends on no change. Finds 0 before format version 5. */
+    /** Counts the messages of a subject that depends on no change. Returns 0 until the cluster has format version 5. */
     public Future<Long> count(GroupRecord group, QueueSurvey.Subject subject) {
         return count(group, subject, List.of(), new byte[0], /* sessionStateId= */ 0);
     }
 
-    /** See {@link QueueSurvey.Subject#OWN_TTL}. Finds {@link #UNCOUNTED} before format version 6. */
+    /**
+     * Returns an upper limit for the partition's messages that have their own TTL, or {@link #UNCOUNTED} until the
+     * cluster has format version 6.
+     */
     public Future<Long> withOwnTtl(QueuePart part) {
         return state.has(FormatFeature.OWN_TTL_SURVEY)
                 ? count(
@@ -249,14 +263,19 @@ public record Surveys(ControlState state, DataShards shards) {
                 : Future.succeededFuture(UNCOUNTED);
     }
 
-    /** See {@link QueueSurvey.Subject#INTERLEAVED}. Finds 0 before format version 6, whose runs are in the heap. */
+    /**
+     * Counts the runs of messages that a change of the queue type would load from disk into the heap. Returns 0 until
+     * the cluster has format version 6, since earlier versions have all runs in the heap.
+     */
     public Future<Long> interleavedRuns(GroupRecord group, long queueId) {
         return state.has(FormatFeature.INDEX_PAGES)
                 ? count(group, QueueSurvey.Subject.INTERLEAVED, List.of(queueId), new byte[0], /* sessionStateId= */ 0)
                 : Future.succeededFuture(0L);
     }
 
-    /** See {@link QueueSurvey.Subject#AT_RISK}. */
+    /**
+     * Counts the delayed messages and dead letters that may lose their route through these deletions or this change.
+     */
     public Future<Long> atRisk(GroupRecord group, List<Long> deletedQueueIds, byte[] change, long endedSessionStateId) {
         return count(group, QueueSurvey.Subject.AT_RISK, deletedQueueIds, change, endedSessionStateId);
     }

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Reads the temporary queues of a group from its shard. Safe for any thread. */
+/**
+ * Reads the temporary queues of a queue group from its data shard. Clients create such queues, so the control shard has
+ * no definitions of them. Safe for any thread.
+ */
 public final class TemporaryQueueLookup {
     private static final long SHARD_TIMEOUT_MS = 5_000;
 

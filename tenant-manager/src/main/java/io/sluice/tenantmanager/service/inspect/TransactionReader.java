@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads Kafka transactions from their home groups. A future fails if the shard does not respond. Safe for any thread.
+ * Reads Kafka transactions from their <em>home group</em>, which is the queue group that coordinates them. A future
+ * fails if that group's shard does not respond. Safe for any thread.
  */
 public record TransactionReader(ControlState state, DataShards shards) {
     /** Returns a page of unfinished transactions, oldest first. */
@@ -37,6 +38,7 @@ public record TransactionReader(ControlState state, DataShards shards) {
         });
     }
 
+    /** Returns the transaction with this transactional id, if it is open now. */
     public Future<Optional<TransactionPage.Row>> open(GroupRecord home, String id) {
         return ask(home, TransactionPage.Query.one(home.id(), id))
                 .map(page -> page.rows().stream()

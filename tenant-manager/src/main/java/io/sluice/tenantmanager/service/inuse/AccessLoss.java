@@ -21,9 +21,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An API key or a login rule whose clients a change locks out, or leaves with fewer permissions.
+ * An API key or a login rule whose clients a change locks out, or leaves with fewer permissions. A login rule gives
+ * permissions to clients that authenticate with a token or a certificate. {@link Removals} checks whether such clients
+ * were recently active, and {@code --safe} then refuses the change.
  *
- * @param item its name for a safe change; see {@link ItemNames}
+ * @param item the name by which {@code --allow} permits this loss; see {@link ItemNames}
  * @param subject describes the API key or rule, and what it loses, for people
  * @param keyName the name under which its clients are logged in
  * @param createdMs a time before which no client can have used it
@@ -33,6 +35,7 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
         return new AccessLoss(item, subject, key.name(), key.createdMs());
     }
 
+    /** Returns the API keys that the new definition of the tenant removes, or leaves with fewer permissions. */
     static List<AccessLoss> ofKeys(TenantRecord before, TenantRecord after) {
         List<AccessLoss> losses = new ArrayList<>();
         before.keyTable().forEachDifference(after.keyTable(), (old, fresh) -> {
@@ -46,8 +49,8 @@ record AccessLoss(String item, String subject, String keyName, long createdMs) {
     }
 
     /**
-     * Returns the login rules whose clients lose access. Revocations are left out, because each names the clients that
-     * it is meant to lock out.
+     * Returns the login rules whose clients lose access. The revocation of a single login is left out, because locking
+     * out that client is its stated purpose.
      */
     static List<AccessLoss> ofLogins(TenantRecord tenant, ClientTrust before, ClientTrust after) {
         List<AccessLoss> losses = new ArrayList<>();

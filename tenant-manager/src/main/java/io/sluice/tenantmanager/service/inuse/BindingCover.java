@@ -16,14 +16,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides whether the other bindings of a group route every message of one binding to the same destination, directly or
- * through further exchanges. It returns false where it cannot prove that. An instance serves one thread.
+ * Decides whether a binding is redundant, so that removing it loses no messages. The other bindings of the queue group
+ * <em>cover</em> a binding if they route each of its messages to the same destination, directly or through further
+ * exchanges. A binding counts as not covered where that cannot be proved. An instance serves one thread.
  */
 final class BindingCover {
     private static final String ANY_WORDS = "#";
     private static final String ONE_WORD = "*";
 
-    /** Limits the comparisons of one decision. */
+    /** The maximum number of bindings that one instance compares. After that, no binding counts as covered. */
     private static final int MAX_STEPS = 20_000;
 
     private final Map<String, ExchangeSpec> exchanges = new TreeMap<>();

@@ -7,17 +7,22 @@ import io.sluice.queuegroups.api.QueueCounters;
 import io.sluice.queuegroups.api.QueueStats;
 
 /**
- * The ways in which a queue passes its messages to its dead-letter route without a consumer. If that is the queue's
- * purpose, as in a retry queue, a lower TTL or length limit only forwards sooner, and removing it stops the messages.
+ * The ways in which a queue passes its messages to its dead-letter route without a consumer: when they expire, or when
+ * it overflows. Some queues exist only for that, such as a RabbitMQ retry queue. {@link OptionChange} judges them
+ * differently: a lower TTL or length limit only forwards their messages sooner, while removing it leaves the messages
+ * stuck.
  */
 enum Forwarding {
     EXPIRED,
     OVERFLOW;
 
-    /** A longer TTL may be a safeguard of an ordinary queue whose consumers have not started yet. */
+    /**
+     * A queue that has not forwarded a message yet counts as a retry queue only up to this TTL. A longer TTL may be the
+     * safeguard of an ordinary queue whose consumers have not started yet.
+     */
     private static final long MAX_USUAL_DELAY_MS = 3_600_000;
 
-    /** Returns whether these effective options forward messages in this way. */
+    /** Returns whether these options, which include those from a policy, forward messages in this way. */
     boolean isSetIn(QueueOptions options) {
         boolean hasExchange = !options.get(QueueOption.DEAD_LETTER_EXCHANGE).isEmpty();
         if (this == EXPIRED) {
@@ -28,7 +33,7 @@ enum Forwarding {
                 && (overflow == OverflowPolicy.DEAD_LETTER || (overflow == OverflowPolicy.DROP_OLDEST && hasExchange));
     }
 
-    /** Returns whether the queue's messages leave it in this way, and never through a consumer. */
+    /** Returns whether the queue appears to exist only for forwarding in this way, and has had no consumption. */
     boolean isPurposeOf(QueueOptions options, QueueStats stats) {
         QueueCounters counters = stats.counters();
         boolean hasForwarded = counters.deadLettered() + counters.expired() + counters.overflowed() > 0;

@@ -24,14 +24,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchanges and bindings of one group after some changes. An instance serves one request, and reads each list from
- * the shard at most once. Its futures fail if the shard does not respond. Safe for any thread.
+ * The exchanges and bindings that one queue group would have after some planned changes. The checks of {@code --safe}
+ * use it to find out where messages could still be routed.
+ *
+ * <p>An instance serves one request, and reads each list from the group's data shard at most once. Its futures fail if
+ * that shard does not respond. Safe for any thread.
  */
 final class GroupRoutes {
     /** The maximum number of exchanges, and of bindings, that are read. */
     static final int MAX_ITEMS = 20_000;
 
-    /** The use of further exchanges with the same queue behind their alternate exchange is not examined. */
+    /** The maximum number of results of {@link #alternateRoutesTo}. Further exchanges are not examined. */
     private static final int MAX_ALTERNATE_SOURCES = 100;
 
     private static final int PAGE_SIZE = 500;
@@ -129,8 +132,9 @@ final class GroupRoutes {
     }
 
     /**
-     * Returns a change for each exchange whose alternate exchange leads to the queue. A shard reports the use of the
-     * exchange as the use of the route that this change would remove.
+     * Finds the exchanges whose alternate exchange leads to the queue. For each, it returns a hypothetical change that
+     * would remove that route. A shard can report the use of whatever a change would remove, so the caller sends these
+     * changes as queries to find out whether the exchanges are in use.
      */
     Future<List<RoutingChange>> alternateRoutesTo(String queue) {
         return onWorker(routes -> routes.upstreamOf(routes.intoQueue.getOrDefault(queue, List.of())).stream()

@@ -1,7 +1,8 @@
 package io.sluice.tenantmanager.service.inuse;
 
 /**
- * One row of the {@link HarmTable}: how the change of one field of a definition can do harm, and how that is checked.
+ * One row of the {@link HarmTable}. For one field of a definition file, such as a queue's {@code ttlMs}, it states in
+ * which direction a change can harm clients, what the harm is, and how {@code --safe} checks for it.
  *
  * @param name the field's name in a definition file
  */
@@ -59,7 +60,7 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         }
     }
 
-    /** What a change in the harmful direction does. A label continues a sentence whose subject is the change. */
+    /** What a change in the harmful direction does. The label follows the change's description in a finding. */
     enum Harm {
         NONE("none"),
         DROPS("can drop stored messages"),
@@ -90,9 +91,11 @@ record HarmRule(Scope scope, String name, Direction direction, Harm harm, Check 
         FIXED("cannot change"),
         /** The package {@code forecast} counts what the change drops. */
         COUNTED("counted"),
-        /** The field only selects or contains other fields, whose effective values are judged. */
+        /** The field only selects or contains other fields, as a plan does. Their resulting values are judged. */
         EFFECT("by its effect"),
+        /** The change is harmful if its object is in use. */
         IN_USE("in use"),
+        /** The change only causes a warning. */
         WARNING("warning"),
         ROUTE("route"),
         AGE("message age"),

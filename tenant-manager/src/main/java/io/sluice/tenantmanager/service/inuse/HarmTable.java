@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Classifies every field of a definition file by the harm that its change can do. {@code HarmTableTest} fails for a
+ * Has a {@link HarmRule} for every field of a definition file, which states how a change of that field can harm
+ * clients. The checks of {@code --safe} look up the rules of the changed fields here. {@code HarmTableTest} fails for a
  * field without a rule, and compares the rules with the manual.
  */
 final class HarmTable {

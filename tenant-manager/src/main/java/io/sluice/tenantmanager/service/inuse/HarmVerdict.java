@@ -4,22 +4,25 @@ import io.sluice.tenantmanager.service.forecast.UseFinding;
 import java.util.List;
 
 /**
- * The verdict on whether one change of a setting harms its queue or tenant, given their recent use.
+ * The result of comparing one changed setting, such as a lower limit, with the recent use of its queue or tenant. It
+ * becomes a {@link UseFinding}, which a dry run lists and for which {@code --safe} may refuse the change.
  *
  * @param reason the evidence with its numbers, as text for people
  */
 record HarmVerdict(Level level, String reason) {
     static final HarmVerdict HARMLESS = new HarmVerdict(Level.HARMLESS, "");
 
-    /** A limit that is less than this multiple of the use gets a warning. */
+    /** A limit that is at least the use, but less than this multiple of it, gets a warning. */
     static final int HEADROOM = 2;
 
+    /** The severities, in ascending order. */
     enum Level {
         HARMLESS,
-        /** The harm cannot be judged, or the limit is close to the use. A safe change passes. */
+        /** The limit is close to the use, or the harm is possible but not measured. Passes under {@code --safe}. */
         WARNING,
-        /** The records that could rule out the harm are missing. A safe change is refused. */
+        /** The records that could rule out the harm are missing or unavailable. Refused under {@code --safe}. */
         UNKNOWN,
+        /** The recent use shows that the change does harm. Refused under {@code --safe}. */
         HARMFUL
     }
 
@@ -35,19 +38,27 @@ record HarmVerdict(Level level, String reason) {
         return new HarmVerdict(Level.HARMFUL, reason);
     }
 
-    /** Returns the verdict for a change that harms any object in use. */
+    /**
+     * Returns the verdict for a change that is harmful whenever its object is in use: HARMFUL if the finding confirms
+     * the use, and UNKNOWN if the use could not be ruled out.
+     */
     static HarmVerdict inUse(UseFinding finding) {
         return finding.known() ? harmful(finding.what()) : unknown(finding.what());
     }
 
-    /** Returns the verdict for a change whose object could not be examined. */
+    /**
+     * Returns the verdict for a change whose queue could not be examined, because a shard did not respond in time. It
+     * is UNKNOWN, except for rules that never give more than a WARNING.
+     */
     static HarmVerdict unjudged(HarmRule rule) {
         return rule.check() == HarmRule.Check.WARNING || rule.check() == HarmRule.Check.BROKER
                 ? warning(Searches.NO_RESPONSE)
                 : unknown(Searches.NO_RESPONSE);
     }
 
-    /** Compares a limit with the peak use. A limit below the use is harmful, and one close above it gets a warning. */
+    /**
+     * Compares a limit with the peak use. A limit below the use is harmful, and one below twice the use gets a warning.
+     */
     static HarmVerdict of(long limit, long used, String evidence) {
         if (limit < used) {
             return harmful(evidence);
@@ -60,7 +71,12 @@ record HarmVerdict(Level level, String reason) {
         return other.level.compareTo(level) > 0 ? other : this;
     }
 
-    /** @param change names the object, the field and its values */
+    /**
+     * Returns no finding for a harmless change, and otherwise one.
+     *
+     * @param item the name by which {@code --allow} permits the change; see {@link ItemNames}
+     * @param change names the object, the field and its values
+     */
     List<UseFinding> findings(String item, String change, HarmRule rule) {
         String what = change + " " + rule.harm().label + ": " + reason;
         return switch (level) {

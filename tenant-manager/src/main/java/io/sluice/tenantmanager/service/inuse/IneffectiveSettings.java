@@ -15,8 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of new settings that are valid, but do not do what users of other brokers expect: a label that only records
- * what an option decides, and a filter with a foreign wildcard. It has no side effects.
+ * Warns of new settings that are valid, but do not do what users of other brokers expect. It has no side effects.
+ *
+ * <ul>
+ *   <li>A label such as {@code kafka.retention.ms} has no effect, because a queue option such as {@code maxAgeMs}
+ *       decides.
+ *   <li>A subscription's filter has a wildcard of NATS or MQTT, which matches only as literal text.
+ * </ul>
  */
 final class IneffectiveSettings {
     /** The maximum number of warnings that one request collects. Further warnings are not counted. */
@@ -42,7 +47,11 @@ final class IneffectiveSettings {
                     (text, options) ->
                             !options.get(QueueOption.DEAD_LETTER_QUEUE).isEmpty()));
 
-    /** @param agrees whether a value of the label says what the options say */
+    /**
+     * A label, and the option that overrides it.
+     *
+     * @param agrees tests whether a value of the label is consistent with the options
+     */
     private record Overridden(String label, QueueOption<?> option, BiPredicate<String, QueueOptions> agrees) {
         static Overridden number(String label, QueueOption<Long> option, long factor) {
             return new Overridden(label, option, (text, options) -> {
@@ -73,7 +82,10 @@ final class IneffectiveSettings {
         return next.equals(queue) ? Stream.empty() : Stream.concat(labels(queue, next), filters(queue, next));
     }
 
-    /** A label that changes together with its option is no mistake, since adapters may round the value. */
+    /**
+     * Returns the warnings for labels. A label that changes together with its option gets none even if the values
+     * differ, since adapters set both and may round the value.
+     */
     private static Stream<String> labels(@Nullable QueueRecord queue, QueueRecord next) {
         QueueOptions before = queue == null
                 ? QueueOptions.DEFAULT.with(Map.of("form", next.form().label()))

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Builds the names by which a requester allows a safe change to harm an item, such as
- * {@code queue:acme/orders/created}. Users store these names in scripts, so the names must not change. A name has no
- * space, comma or quote.
+ * Builds the names of <em>items</em>, such as {@code queue:acme/orders/created}. An item is anything that a change can
+ * harm. When {@code --safe} refuses a change, it names the item, and the user can permit the change by passing that
+ * name to {@code --allow}. Users store these names in scripts, so the names must not change. A name has no space, comma
+ * or quote.
  */
 final class ItemNames {
     private static final String PLAIN = "._-~@#*:+=";

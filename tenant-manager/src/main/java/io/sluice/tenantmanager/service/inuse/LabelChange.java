@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The change of a label that an adapter reads, in its harmful direction, and the rules by which it is compared with the
- * queue's use. It has no side effects.
+ * A change of a queue's label that can harm clients. Protocol adapters store the settings of other brokers in labels,
+ * such as {@code sqs.VisibilityTimeout}. {@link #between} finds such changes for {@link QueueHarms}, and {@link #judge}
+ * compares one with the queue's recent use. It has no side effects.
  *
  * @param before the value that the adapter uses, which is the default for a missing or invalid label
  */
@@ -22,7 +23,7 @@ record LabelChange(HarmRule rule, Object before, Object after) {
     /** The default {@code batch.size} of Kafka's Java producer. Kafka's size limit applies to whole batches. */
     private static final long KAFKA_BATCH_BYTES = 16_384;
 
-    /** Retries and the clocks of producers shift timestamps by up to this time. */
+    /** Retries and the clocks of producers can shift timestamps by up to this time, so a narrower range is harmful. */
     private static final long MIN_TIMESTAMP_RANGE_MS = 60_000;
 
     /**
@@ -96,7 +97,7 @@ record LabelChange(HarmRule rule, Object before, Object after) {
         return rule.name().startsWith(KafkaNames.LABEL_PREFIX);
     }
 
-    /** Omits values that are free text, since they may be long. */
+    /** Describes the change for people. It omits values that are free text, since they may be long. */
     String describe() {
         return READERS.containsKey(rule.name())
                 ? "the label " + rule.name() + " from " + before + " to " + after

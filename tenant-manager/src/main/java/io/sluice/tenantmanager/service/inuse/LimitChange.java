@@ -13,22 +13,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A limit of a tenant, or the rate of a limit rule, that a change introduces or lowers. It has no side effects.
+ * A limit that a change introduces or lowers. It is either a limit of the whole tenant, or a <em>limit rule</em>, which
+ * limits the rate of one queue group, queue or API key. {@link #between} finds such changes for {@link LimitHarms}, and
+ * the {@code judge} methods compare one with the recent use. It has no side effects.
  *
- * @param scope see {@link LimitScopes}
+ * @param scope what the limit applies to; see {@link LimitScopes}
  */
 record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
     /** Opening a producer or consumer counts as this many operations. */
     private static final int OPERATIONS_TO_OPEN = 2;
 
-    /** A lower byte rate was probably meant in a larger unit. */
+    /** A byte rate below this value was probably meant in a larger unit, such as MB. */
     private static final long MIN_BYTES_PER_SECOND = 1_024;
 
     private record Slot(String scope, LimitName limit) {}
 
     /**
-     * Compares the effective limits. It also compares the permanent ones, since a temporary rule hides them only for a
-     * while. Rules that only observe are left out.
+     * Returns the limits that are stricter after the change. It compares them twice, with and without the temporary
+     * rules, since a temporary rule overrides a permanent limit only for a while. Rules that only observe, and do not
+     * throttle, are left out.
      */
     static List<LimitChange> between(LimitSettings oldPlan, LimitSettings old, LimitSettings plan, LimitSettings own) {
         Map<Slot, LimitChange> found = new LinkedHashMap<>();
@@ -81,7 +84,9 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
         return countsBytes() && after.value() < MIN_BYTES_PER_SECOND;
     }
 
-    /** Judges the value alone, for a scope that is in use. */
+    /**
+     * Judges whether a byte rate is so low that its unit was probably forgotten. Call it only if the scope is in use.
+     */
     HarmVerdict judgeUnit() {
         return lacksUnit()
                 ? HarmVerdict.harmful("a rate below 1 KiB/s probably lacks its unit, and its scope is in use")
@@ -97,7 +102,11 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
                 + " to " + after;
     }
 
-    /** Compares the limit with the whole tenant's use. @param current the use of a quota at this moment */
+    /**
+     * Compares the limit with the whole tenant's use.
+     *
+     * @param current the use of a quota at this moment
+     */
     HarmVerdict judge(Peak peak, long current) {
         long used = Math.max(current, peak.of(limit));
         String reached = "the tenant's use reached " + used + " within the last hour";
@@ -121,7 +130,11 @@ record LimitChange(String scope, LimitName limit, Amount before, Amount after) {
         };
     }
 
-    /** @param share the part of the tenant's traffic that the limit counts */
+    /**
+     * Compares a rate limit with the peak rates of one second and of ten seconds.
+     *
+     * @param share the part of the tenant's traffic that the limit counts
+     */
     HarmVerdict judgeRate(Peak peak, double share, String whose) {
         long second = Math.round(share * peak.of(limit));
         long sustained = Math.round(share * peak.sustained(limit));

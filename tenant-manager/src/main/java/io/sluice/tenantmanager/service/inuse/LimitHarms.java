@@ -40,9 +40,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the lowered limits of plans, tenants and limit rules with the tenants' use in the whole cluster. It reads
- * that use from this node's memory, and asks shards only about limit rules and shortly after the node's start. Safe for
- * any thread.
+ * Finds out whether lower limits would throttle or reject a tenant's clients, so that {@code --safe} can refuse the
+ * change. It compares each {@link LimitChange} with the tenant's {@link Peak}, which is its greatest use in the whole
+ * cluster within about the last hour.
+ *
+ * <p>This node has the peaks in memory. Shards or other nodes are queried for the limit of a single queue group, queue
+ * or API key, for the storage that changed filters need, and while this node's record is too short after its start.
+ * Safe for any thread.
  *
  * @param usage returns the present use of the tenant with that id
  */
@@ -77,8 +81,8 @@ record LimitHarms(
     }
 
     /**
-     * Compares the storage quota with the copies that new filters cause. A changed subscription of a topic stores a
-     * second copy of the backlog that it shares with others.
+     * Checks whether the storage quota suffices for changed filters. Subscriptions of a topic share their stored
+     * backlog. One whose filter changes gets its own copy, so those bytes count twice until it has read them.
      */
     private Future<List<UseFinding>> ofCopies(TenantRecord tenant, List<MatchChange> matches, long quotaBytes) {
         List<MatchChange> copying = new ArrayList<>();
@@ -169,8 +173,8 @@ record LimitHarms(
     }
 
     /**
-     * Names the items of findings. All tenants of a plan share an item, so that one request can allow a change for
-     * hundreds of them.
+     * Gives findings the names by which {@code --allow} permits them. For the change of a plan, the name is that of the
+     * plan, so that one name permits the change for hundreds of tenants.
      */
     private record Naming(String tenant, @Nullable String plan) {
         List<UseFinding> findings(LimitChange change, HarmVerdict verdict) {

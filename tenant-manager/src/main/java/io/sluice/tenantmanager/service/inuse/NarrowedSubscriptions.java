@@ -20,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Searches for the subscriptions in use whose new filter or selector is not provably wider, since they may miss
- * messages that they get now. It also warns of those that are no longer declared. Safe for any thread.
+ * Finds the subscriptions in use that a new definition may <em>narrow</em>, so that {@code --safe} can refuse it. A
+ * subscription counts as narrowed unless its new filter (on the message key) and selector (on headers) provably match
+ * every message that they match now. It also warns of subscriptions that the definition no longer declares. Safe for
+ * any thread.
  */
 record NarrowedSubscriptions(ShardUseSearch search) {
     private static final String CAUSE = "; its new filter or selector is not provably wider";
@@ -39,8 +41,8 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     }
 
     /**
-     * Returns the searches for subscriptions that are no longer declared. Such a subscription stays, but a misspelt
-     * name creates a second one that nobody reads.
+     * Returns the searches for subscriptions that are no longer declared. Such a subscription is not deleted. If its
+     * name was misspelt in the new definition, a second subscription is created, which nobody reads.
      */
     private List<Searches.Search> undeclared(TenantRecord tenant, GroupRecord group, QueueRecord next) {
         QueueRecord queue =
@@ -71,8 +73,8 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     }
 
     /**
-     * Searches for recent messages of a subscription whose consumers are absent. Such a finding stops only a change
-     * that checks settings.
+     * Searches for recent messages of a subscription that has no consumer now. Its findings have the kind
+     * {@code SETTING}, so they refuse the change only if the request also checks settings.
      */
     private Future<List<UseFinding>> arrivals(List<QueuePart> parts, String name, String item) {
         String subject = subject(parts, name);
@@ -102,8 +104,8 @@ record NarrowedSubscriptions(ShardUseSearch search) {
     }
 
     /**
-     * Returns the evidence that the queue has dropped recent messages, or an empty string. Without a consumer, any
-     * other recent message would still be in the backlog.
+     * Returns the evidence that a subscription without unread messages still gets messages, or an empty string. It has
+     * no consumer, so a recent message can be missing from its backlog only if the queue has dropped it.
      */
     private static String droppedArrivals(QueueLoad load) {
         long dropped = load.sum(each -> {

@@ -19,8 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The change of one effective queue option in its harmful direction, and the rules by which it is compared with the
- * queue's use. It has no side effects.
+ * A change of one queue option that can harm clients, such as a shorter TTL or a lower length limit. {@link #between}
+ * finds such changes for {@link QueueHarms}, and {@link #judge} compares one with the queue's recent use. The options
+ * are the <em>effective</em> ones, which include those from the queue's policy. It has no side effects.
+ *
+ * <p>A <em>fallback queue</em> is one that gets dead letters or unroutable messages. It is empty while nothing fails,
+ * but its messages must stay long enough for people to notice them.
  */
 record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, QueueOptions after) {
     static final long MINUTE_MS = 60_000;
@@ -31,19 +35,22 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     /** A shorter ack timeout was probably meant in seconds, and an ordinary pause of a consumer exceeds it. */
     private static final long MIN_ACK_TIMEOUT_MS = 5_000;
 
-    /** People need time to notice dead letters. Two weeks, given in seconds by mistake, are below this time. */
+    /**
+     * The shortest harmless TTL of a fallback queue. It also catches a mistaken unit: two weeks in seconds, read as
+     * milliseconds, are 20 minutes.
+     */
     static final long MIN_FALLBACK_TTL_MS = 30 * MINUTE_MS;
 
-    /** One failing consumer can fill a shorter dead-letter queue at once. */
+    /** The lowest harmless length limit of a fallback queue. One failing consumer can fill a shorter one at once. */
     private static final long MIN_FALLBACK_MESSAGES = 100;
 
-    /** A retry queue's TTL that falls below a second by this factor was probably meant in seconds. */
+    /** If a retry queue's TTL shrinks by at least this factor to below a second, it was probably meant in seconds. */
     private static final long UNIT_FACTOR = 100;
 
     /** The assumed size of a message where no size is known. */
     private static final long USUAL_BYTES = 1_024;
 
-    /** A change of the queue type sets these options, and its own consequences cover them. */
+    /** A change of the queue type also changes these options, and the forecast of that change reports the losses. */
     private static final List<QueueOption<?>> SET_BY_TYPE = List.of(
             QueueOption.OVERFLOW,
             QueueOption.BOUNDS,
@@ -54,11 +61,11 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     /**
      * What is known about the use of the queue.
      *
-     * @param finding that the queue is or may be in use; null if it is unused
+     * @param finding the evidence that the queue is or may be in use; null if it is unused
      * @param averageBytes the average size of the tenant's recent messages, or 0
      * @param restarted whether this node started a short time ago, and after the tenant was created
-     * @param fallback that dead letters or unroutable messages can reach the queue from something in use; null if they
-     *     cannot, or if the queue has a consumer
+     * @param fallback the evidence that this is a fallback queue of a queue or exchange in use; null if it is not, or
+     *     if it has a consumer
      * @param hasRoute whether the queue's dead letters reach a queue after the change
      */
     record Use(
@@ -69,7 +76,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             @Nullable UseFinding fallback,
             boolean hasRoute) {
 
-        /** Judges the time after which the queue loses the dead letters that wait there for people. */
+        /** Judges the time after which a fallback queue would lose its messages. */
         HarmVerdict ofFallbackTime(long lifeMs) {
             return fallback == null || lifeMs >= MIN_FALLBACK_TTL_MS
                     ? HarmVerdict.HARMLESS
@@ -88,9 +95,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * Returns the rule for this change of the option. An option that forwards messages can also do harm in the
-     * direction that its rule in the table leaves out. So can ordering, since only one consumer at a time gets the
-     * messages of a key.
+     * Returns the rule for this change of the option. Two changes can delay messages although their direction is
+     * harmless by the {@link HarmTable}. One is raising or removing a TTL or length limit by which the queue forwards
+     * messages; see {@link Forwarding}. The other is switching on {@code orderByKey}, since only one consumer at a time
+     * then gets the messages of a key.
      */
     private static HarmRule ruleOf(QueueOption<?> option, QueueOptions before, QueueOptions after) {
         HarmRule rule = HarmTable.of(Scope.QUEUE, option.label());
@@ -98,7 +106,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
             return new HarmRule(
                     Scope.QUEUE, rule.name(), HarmRule.Direction.ON, HarmRule.Harm.DELAYS, HarmRule.Check.WARNING);
         }
-        Forwarding way = wayOf(option);
+        Forwarding way = forwardingOf(option);
         return way != null && way.isSetIn(before) && !rule.direction().covers(before.json(option), after.json(option))
                 ? new HarmRule(
                         Scope.QUEUE,
@@ -109,7 +117,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
                 : rule;
     }
 
-    private static @Nullable Forwarding wayOf(QueueOption<?> option) {
+    private static @Nullable Forwarding forwardingOf(QueueOption<?> option) {
         if (option == QueueOption.TTL_MS) {
             return Forwarding.EXPIRED;
         }
@@ -138,20 +146,23 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * Returns whether a declared subscription gets another mode. A subscription that leaves the definition keeps its
-     * mode. One that enters it may exist already, and {@link QueueHarms} looks for it. The consumers of a work queue
-     * count as those of the next default subscription.
+     * Returns whether a subscription that is declared before and after the change gets another mode. A subscription
+     * that is no longer declared keeps its mode. A newly declared one may exist already, and {@link QueueHarms} checks
+     * that. If a work queue changes its type, its consumers count as those of the new default subscription.
      */
     private boolean changesModeOfDeclared() {
         Map<String, String> was = before.get(QueueOption.MODES).entries();
         Map<String, String> now = after.get(QueueOption.MODES).entries();
         return Stream.concat(was.keySet().stream(), now.keySet().stream())
-                .filter(name -> !enters(name, before, after) && declares(after, name))
+                .filter(name -> !isNewlyDeclared(name, before, after) && declares(after, name))
                 .anyMatch(name -> !Objects.equals(was.get(name), now.get(name)));
     }
 
-    /** Returns whether the definition alone cannot tell whether this subscription of {@code after} exists already. */
-    static boolean enters(String name, QueueOptions before, QueueOptions after) {
+    /**
+     * Returns whether {@code after} newly declares this subscription. Only the shard can tell whether clients have
+     * already created it.
+     */
+    static boolean isNewlyDeclared(String name, QueueOptions before, QueueOptions after) {
         return before.get(QueueOption.FORM) == GroupForm.WORK
                 ? !name.equals(after.get(QueueOption.DEFAULT_SUBSCRIPTION))
                 : !declares(before, name);
@@ -163,8 +174,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * Returns whether the consequences of a new queue type already cover this option. They count what the change drops
-     * at once, but not what a full queue drops later.
+     * Returns whether the option changes only with the queue type, whose forecast already reports the losses. That
+     * forecast counts what the change drops at once, but not what a full queue drops later, so it does not replace the
+     * check of {@code overflow=drop-oldest}.
      */
     private boolean isCoveredByType() {
         return changesType()
@@ -234,7 +246,7 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
         UseFinding finding = use.finding;
         // The messages of an idle queue wait for a consumer that comes rarely, or for the end of their TTL.
         boolean hasMessages = use.load.sum(QueueLoad.Partition::messages) > 0;
-        Forwarding way = wayOf(option);
+        Forwarding way = forwardingOf(option);
         if (way != null && use.hasRoute && use.load.onlyForwards(way, before)) {
             if (finding == null && !hasMessages) {
                 return HarmVerdict.HARMLESS;
@@ -340,8 +352,8 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * Returns whether a full queue begins to drop messages in place of rejecting them. A move of the limit into a
-     * policy also changes {@code bounds}, and is compared only with the backlog.
+     * Returns whether a full queue begins to drop messages instead of rejecting them. It returns false if
+     * {@code bounds} changes too without a new queue type, since that happens when the limit only moves into a policy.
      */
     private boolean dropsInsteadOfRejecting() {
         return option == QueueOption.OVERFLOW
@@ -351,9 +363,10 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * Compares the number of messages that fit with the queue's backlog and bursts. If the limit itself is unchanged,
-     * it has already withstood the bursts, so only the backlog counts. But it may have rejected parts of a burst, which
-     * a queue's statistics do not count.
+     * Compares the number of messages that fit into the queue with its peak backlog, and with its bursts of arrivals.
+     * If the length limit itself is unchanged, the queue has already had those bursts with that limit, so only the
+     * backlog counts. The exception is a change from rejecting to dropping: the queue may have rejected part of a
+     * burst, and its statistics do not count rejections.
      */
     private HarmVerdict judgeCapacity(long fitting, Use use, String prefix) {
         QueueLoad load = use.load;
@@ -383,8 +396,9 @@ record OptionChange(HarmRule rule, QueueOption<?> option, QueueOptions before, Q
     }
 
     /**
-     * Judges a shorter ack timeout. It uses only the points at which no message waited, because then the oldest message
-     * was unacked. Otherwise its age does not show when it was delivered.
+     * Judges a shorter ack timeout. It estimates the time to ack from the age of the oldest message, but only at
+     * moments when no message waited for delivery. At other moments, the oldest message may not have been delivered
+     * yet.
      */
     static HarmVerdict ackTime(long timeoutMs, QueueLoad load) {
         long unackedMs = load.peak(point -> point.waiting() == 0 ? point.oldestAgeMs() : 0);

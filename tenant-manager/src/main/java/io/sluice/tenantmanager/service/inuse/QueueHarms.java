@@ -28,18 +28,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares changes of the effective options and the labels of queues with the use of these queues. The effective
- * options include those of the queue's policy, so a value may move between a queue and a policy. Safe for any thread.
+ * Finds out whether new options or labels of queues would harm their clients, so that {@code --safe} can refuse the
+ * change. It finds each {@link OptionChange} and {@link LabelChange}, reads the queue's recent use from the shards, and
+ * returns the verdicts as {@link UseFinding}s.
+ *
+ * <p>It compares the <em>effective</em> options, which include those from the queue's policy. So moving a value between
+ * a queue and its policy is no change. Safe for any thread.
  */
 record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) {
     /**
-     * The harmful changes of one queue.
+     * The potentially harmful changes of one queue.
      *
      * @param parts its partitions as they are now
-     * @param others changes of what is no option
+     * @param others the changes of anything but options, such as labels
      * @param after its effective options after the change
-     * @param gainsExchange whether it gets its first dead-letter exchange. If that leads to no queue, the messages that
-     *     stay now will be dropped
+     * @param gainsExchange whether it gets its first dead-letter exchange. If that exchange leads to no queue, failed
+     *     messages that are preserved now will be dropped
      */
     record Changed(
             List<QueuePart> parts,
@@ -48,7 +52,7 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
             QueueOptions after,
             boolean gainsExchange,
             GroupRoutes routes) {
-        /** Compares effective options. */
+        /** Finds the potentially harmful differences between these effective options. */
         static Changed of(
                 List<QueuePart> parts,
                 QueueOptions before,
@@ -106,10 +110,17 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         }
     }
 
-    /** @param change names the field and its values */
+    /**
+     * A change that is not one of an option.
+     *
+     * @param change names the field and its values
+     */
     record Other(HarmRule rule, String change, Function<OptionChange.Use, HarmVerdict> judge) {}
 
-    /** Judges the queues that both definitions have, and the temporary queues that new queues take over. */
+    /**
+     * Judges the queues that both definitions of the tenant have. Also judges the temporary queues, which clients have
+     * created, that a newly defined queue of the same name takes over.
+     */
     Future<List<UseFinding>> ofDefinition(TenantRecord before, TenantRecord after, Assumption assumed) {
         Future<List<Changed>> all = Future.succeededFuture(new ArrayList<>());
         for (GroupRecord group : before.homeGroups().values()) {
@@ -127,7 +138,8 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 }
                 QueueOptions was = each.parts.get(0).queue().options();
                 each.after.get(QueueOption.MODES).entries().forEach((name, mode) -> {
-                    if (was.get(QueueOption.FORM) != GroupForm.WORK && OptionChange.enters(name, was, each.after)) {
+                    if (was.get(QueueOption.FORM) != GroupForm.WORK
+                            && OptionChange.isNewlyDeclared(name, was, each.after)) {
                         searches.add(ofFirstMode(before, each, name, mode));
                     }
                 });
@@ -167,7 +179,11 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 () -> HarmVerdict.unknown(Searches.NO_RESPONSE).findings(item, change + "to " + mode, rule));
     }
 
-    /** The loss of the queue's own route stops every safe change. Overriding a policy's route counts as a setting. */
+    /**
+     * Returns the search for a queue that loses its dead-letter route. If the queue's own options had that route, the
+     * finding is a {@code LOSS}, which {@code --safe} always refuses. If they only override a policy's route, it is a
+     * {@code SETTING}.
+     */
     private Searches.Search ofLostRoute(TenantRecord before, TenantRecord after, Changed queue) {
         QueuePart part = queue.parts.get(0);
         QueueOptions next = after.parts(part.group().name(), part.queue().name())
@@ -187,7 +203,10 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                         .withKind(kind)));
     }
 
-    /** Searches the use of a fallback queue that loses its own dead-letter route, such as an idle retry queue. */
+    /**
+     * Returns the search for a queue that loses its dead-letter route, and may be idle but gets the dead letters or
+     * unroutable messages of something in use. An example is a retry queue.
+     */
     ShardUseSearch.SearchStep ofRouteOfFallback(TenantRecord tenant, Changed queue, String item) {
         String change = subject(queue) + ": the loss of its dead-letter route";
         HarmRule rule = HarmTable.of(Scope.QUEUE, QueueOption.DEAD_LETTER_EXCHANGE.label());
@@ -285,7 +304,10 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         return Changed.of(parts, options.apply(queue), options.apply(next), others, routes);
     }
 
-    /** Marks a new dead-letter queue with a short TTL. That TTL does not change, so no other check sees it. */
+    /**
+     * Returns a change to judge if the newly chosen dead-letter queue has a short TTL. That TTL itself does not change,
+     * so no other check finds it.
+     */
     private static List<Other> ofNewDeadLetterQueue(String name, QueueOptions target) {
         long lifeMs = QueueSurvey.lifeMs(target);
         if (lifeMs == 0 || lifeMs >= OptionChange.MIN_FALLBACK_TTL_MS || Forwarding.EXPIRED.isSetIn(target)) {
@@ -300,7 +322,10 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
                 }));
     }
 
-    /** Returns the searches for all changes but lost dead-letter routes, whose item depends on the request. */
+    /**
+     * Returns the searches for all changes except lost dead-letter routes. The caller adds those, because their
+     * findings name either the queue or a policy, depending on the request.
+     */
     List<Searches.Search> searches(TenantRecord tenant, List<Changed> changed) {
         List<Searches.Search> searches = new ArrayList<>();
         for (Changed all : changed) {
@@ -387,7 +412,10 @@ record QueueHarms(ControlService control, ShardUseSearch uses, Samples samples) 
         return "queue " + QueuePart.addressOf(queue.parts);
     }
 
-    /** Judges the move of a group from disk into memory. Every safe change is refused for this loss. */
+    /**
+     * Judges the move of a queue group from disk into memory. Its finding is a {@code LOSS}, so {@code --safe} refuses
+     * it even if the request does not check settings.
+     */
     Future<List<UseFinding>> ofMoveToMemory(TenantRecord tenant, GroupRecord group) {
         String item = ItemNames.group(tenant.name(), group.name());
         String subject = "group " + group.name();

@@ -19,20 +19,22 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * The statistics and the last hour of some partitions, as their shards report them. Immutable.
+ * The current statistics of some partitions, with their history over the last hour. The checks of {@code --safe}
+ * compare new options and limits with it. Immutable.
  *
- * <p>A shard records a queue's backlog once a minute. Between two such points, only the number of arrivals is known.
+ * <p>The history has one <em>point</em> for each <em>step</em> of one minute. A point has the backlog at the end of its
+ * step, and the numbers of messages that arrived and left during it. So a shorter peak of the backlog is not recorded.
  */
 record QueueLoad(List<Partition> partitions) {
     static final QueueLoad NONE = new QueueLoad(List.of());
 
-    /** After a start or a move, a record that is shorter than this is not enough to judge the use. */
+    /** After a node's start or a group's move, a history shorter than this is not enough to judge the use. */
     static final long MIN_RECORD_MS = 300_000;
 
     /** Up to this many messages that arrive within two steps are taken to arrive at once. */
     private static final long SMALL_BURST = 1_000;
 
-    /** If more messages arrive, a queue must have the capacity for the arrivals of this period. */
+    /** Of more arrivals than {@link #SMALL_BURST}, those of this period are taken to arrive at once. */
     private static final long BURST_MS = 10_000;
 
     record Partition(QueueReports.Report report, List<QueuePast.Point> points) {
@@ -44,6 +46,7 @@ record QueueLoad(List<Partition> partitions) {
             return stats().ready() + stats().delayed() + stats().unacked();
         }
 
+        /** Estimates the greatest number of messages that arrived at once. */
         long burst() {
             long arrivals = 0;
             for (int i = 0; i < points.size(); i++) {
@@ -54,6 +57,10 @@ record QueueLoad(List<Partition> partitions) {
             return Math.min(arrivals, Math.max(SMALL_BURST, arrivals * BURST_MS / (2 * QueuePast.STEP_MS)));
         }
 
+        /**
+         * Returns the number of all messages that the partition has accepted, if its history is too short and lacks
+         * some of them. Otherwise returns 0.
+         */
         long unrecorded() {
             boolean isShort = points.stream().mapToLong(QueuePast.Point::spanMs).sum() < MIN_RECORD_MS;
             return isShort && points.stream().mapToLong(QueuePast.Point::in).sum() < stats().accepted()
@@ -62,7 +69,10 @@ record QueueLoad(List<Partition> partitions) {
         }
     }
 
-    /** Omits a temporary queue that no longer exists. Fails if a shard does not respond. It needs format version 5. */
+    /**
+     * Reads the partitions from their shards. Omits a temporary queue that no longer exists, and fails if a shard does
+     * not respond. It needs format version 5.
+     */
     static Future<QueueLoad> read(DataShards shards, List<QueuePart> parts) {
         return PartitionCalls.each(
                         parts, part -> read(shards, part.group(), part.queue().id()))
@@ -83,7 +93,7 @@ record QueueLoad(List<Partition> partitions) {
                 });
     }
 
-    /** Returns whether the queue has a consumer, or pull receives have probably taken messages within the last hour. */
+    /** Returns whether the queue has a consumer, or clients have probably pulled messages within the last hour. */
     boolean hasConsumer() {
         return sum(each -> each.stats().consumers()) > 0
                 || (total(QueuePast.Point::out) > 0 && sum(each -> each.stats().consumed()) > 0);

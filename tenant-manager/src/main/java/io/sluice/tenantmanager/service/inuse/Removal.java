@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The things that a change removes, with a search for the clients that still use them.
+ * A search, not yet started, for the clients that a change would harm: those that use a queue, route or API key that it
+ * removes or restricts. {@code ChangeRequests} runs it for a dry run or a request with {@code --safe}.
  *
- * @param item the name of the removed thing, from {@link ItemNames}; empty if the change concerns several things
- * @param uses searches for the removed things that are in use; its future never fails
+ * @param item the name by which {@code --allow} permits the change, from {@link ItemNames}; empty if the change
+ *     concerns several items
+ * @param uses runs the search; its future never fails
  */
 public record Removal(String tenant, String item, Function<Requester, Future<List<UseFinding>>> uses) {
     /** Returns the removal for a change that takes nothing from clients, but may drop messages. */
@@ -20,7 +22,7 @@ public record Removal(String tenant, String item, Function<Requester, Future<Lis
         return new Removal(tenant, "", requester -> Future.succeededFuture(List.of()));
     }
 
-    /** Returns the forecast with the uses that a search finds, and with the item name of each consequence. */
+    /** Runs the search, and returns the forecast with its findings. Also gives each consequence its item name. */
     public Future<Forecast> addTo(Forecast forecast, Requester requester) {
         List<Consequence> named =
                 forecast.consequences().stream().map(this::named).toList();

@@ -34,8 +34,9 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * Derives the {@link Removal} of a command of the control log: the queues, subscriptions, routes and logins that
- * clients would lose, and the limits and options that would harm them. Safe for any thread.
+ * The entry point of the checks by which {@code --safe} protects whatever is in use. For a command of the control log,
+ * it builds a {@link Removal}. That is a search for clients of the queues, subscriptions, routes and logins that the
+ * command removes, and for clients that its new limits and options would harm. Safe for any thread.
  */
 public final class Removals {
     private final ControlService control;
@@ -195,8 +196,8 @@ public final class Removals {
     }
 
     /**
-     * Returns the removal of a new definition. A definition deletes no queue, but a queue that becomes a work queue
-     * keeps only one subscription, and settings can do harm.
+     * Returns the search for a changed definition of a tenant. Such a change deletes no queue. But a queue that becomes
+     * a work queue keeps only one subscription, API keys can lose permissions, and settings can do harm.
      */
     private Removal ofDefinition(TenantRecord before, TenantRecord after, ControlResult.Done done, Assumption assumed) {
         List<SearchStep> steps = new ArrayList<>();

@@ -31,9 +31,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one change of a binding or policy by its outcome. Removing a binding is harmless if other bindings route its
- * messages. Changing a policy matters only where it changes the effective options of a queue, or an alternate exchange.
- * Safe for any thread.
+ * Finds out whether one change of an exchange, binding or policy would harm clients, so that {@code --safe} can refuse
+ * it. It judges the change by the routing that results. Removing a binding is harmless if other bindings route its
+ * messages. Changing a policy matters only where it changes the options that apply to a queue, or an alternate
+ * exchange. Safe for any thread.
  */
 public final class RoutingHarms {
     private final ControlService control;
@@ -42,10 +43,14 @@ public final class RoutingHarms {
     private final Subject subject;
     private final GroupRoutes routing;
 
-    /** The change that is judged. It is valid. */
+    /** The change to judge, which has passed validation. */
     public record Subject(TenantRecord tenant, GroupRecord group, RoutingChange change, Assumption assumed) {}
 
-    /** @param queues those with a change in a harmful direction */
+    /**
+     * The effects of the change of a policy.
+     *
+     * @param queues the queues whose options change in a potentially harmful direction
+     */
     private record PolicyOutcome(List<QueueHarms.Changed> queues, boolean losesAlternate) {}
 
     RoutingHarms(QueueHarms queues, Subject subject) {
@@ -59,6 +64,7 @@ public final class RoutingHarms {
         this.routing = new GroupRoutes(uses, subject.group, changes);
     }
 
+    /** Returns the search for the clients that the change would harm. */
     public Removal removal() {
         Removal routes = uses.ofRouting(subject.tenant, subject.group, subject.change);
         if (subject.change instanceof RoutingChange.Unbind unbind) {
@@ -83,7 +89,10 @@ public final class RoutingHarms {
                                         uses.ofUnavailablePolicy(subject.tenant, subject.group, policyName())))));
     }
 
-    /** Removes the losses that a shard has counted, but that another binding or an assumed change prevents. */
+    /**
+     * Returns the forecast without the losses that a shard has counted, but that another binding or an earlier change
+     * of the same {@code apply} prevents.
+     */
     public Future<Forecast> corrected(Forecast counted) {
         Predicate<Consequence> all = any -> true;
         Future<Predicate<Consequence>> stays = Future.succeededFuture(all);
@@ -142,7 +151,10 @@ public final class RoutingHarms {
                 .map(found -> found.stream().distinct().toList());
     }
 
-    /** Uses the policy's item where the next run may name other queues: for temporary ones, and after a timeout. */
+    /**
+     * Makes the search report its findings under the policy's name instead of the queue's, if the queue is temporary or
+     * the search times out. The next run may find other queues in these cases, so {@code --allow} could not name them.
+     */
     private Searches.Search underPolicy(Searches.Search search, QueueRecord queue) {
         String item = ItemNames.of("policy", subject.tenant.name(), subject.group.name(), policyName());
         String what = "policy " + subject.group.name() + "/" + policyName() + " may harm queues that were not checked: "
@@ -205,7 +217,9 @@ public final class RoutingHarms {
         return changed;
     }
 
-    /** Warns if a queue loses its policy only because the policy has got a key that the queue's type lacks. */
+    /**
+     * Warns if a policy stops applying to a queue only because it gets a key that the queue's type does not support.
+     */
     private List<QueueHarms.Other> unsupportedKeys(@Nullable PolicySpec old, @Nullable PolicySpec next) {
         if (old == null
                 || !(subject.change instanceof RoutingChange.PutPolicy put)

@@ -11,14 +11,17 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Runs many independent searches for use, a few at a time and within a time limit. Safe for any thread. */
+/**
+ * Runs many independent searches for the use of queues and other items, four at a time and within a time limit. Each
+ * search queries shards or nodes, and returns {@link UseFinding}s. Safe for any thread.
+ */
 final class Searches {
     static final String NO_RESPONSE = "a shard or node did not respond in time, so the use is not known";
 
     /** No further search begins after this time, so that the request ends before its client's timeout. */
     private static final long MAX_MS = 10_000;
 
-    /** Each search delays the entries of a shard. */
+    /** The concurrency is low, because a shard applies no log entries while it serves a query. */
     private static final int MAX_CONCURRENT_SEARCHES = 4;
 
     private final List<Search> searches;
@@ -37,10 +40,10 @@ final class Searches {
     /** Returns the findings in the order of the searches. The future never fails. */
     static Future<List<UseFinding>> all(List<Search> searches) {
         Searches run = new Searches(searches);
-        List<Future<Void>> lanes = Stream.generate(() -> Future.<Void>future(run::proceed))
+        List<Future<Void>> workers = Stream.generate(() -> Future.<Void>future(run::proceed))
                 .limit(MAX_CONCURRENT_SEARCHES)
                 .toList();
-        return Future.all(lanes)
+        return Future.all(workers)
                 .map(done -> IntStream.range(0, searches.size())
                         .mapToObj(run.results::get)
                         .flatMap(List::stream)
@@ -54,19 +57,22 @@ final class Searches {
                         begun.stream().flatMap(each -> each.result().stream()).toList());
     }
 
-    /** Loops over searches that complete at once, since a chain of thousands of futures would overflow the stack. */
-    private void proceed(Promise<Void> lane) {
+    /**
+     * Runs the remaining searches one after the other, and then completes the promise. It uses a loop for searches that
+     * complete at once, since a chain of thousands of futures would overflow the stack.
+     */
+    private void proceed(Promise<Void> finished) {
         while (true) {
             int index = nextIndex.getAndIncrement();
             if (index >= searches.size()) {
-                lane.complete();
+                finished.complete();
                 return;
             }
             Future<List<UseFinding>> found = begin(searches.get(index));
             if (!found.isComplete()) {
                 found.onComplete(done -> {
                     store(index, found);
-                    proceed(lane);
+                    proceed(finished);
                 });
                 return;
             }

@@ -38,8 +38,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Searches the shards for clients' use of queues, subscriptions, exchanges and bindings. A search ends with its first
- * finding. It never fails: if a shard does not respond, the finding is "may be in use". Safe for any thread.
+ * Queries the data shards whether a queue, subscription, exchange or binding is in use, so that {@code --safe} can
+ * refuse its removal. <em>In use</em> means that it has consumers, or that clients used it within the last hour.
+ *
+ * <p>Most methods return a {@link SearchStep}, which starts only when it is called and ends with its first finding. It
+ * never fails: if a shard does not respond, the finding is "may be in use". The parameter {@code item} is the name by
+ * which {@code --allow} overrides a finding. Safe for any thread.
  */
 public record ShardUseSearch(ControlService control, DataShards shards) {
     static final String NEEDS_FORMAT =
@@ -88,15 +92,15 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
                 .toList());
     }
 
-    /** Searches the use of a queue whose own options no longer send its dead letters the same way. */
+    /** Returns a search for the use of a queue whose own options remove or replace its dead-letter route. */
     SearchStep ofDeadLetterRoute(TenantRecord tenant, List<QueuePart> parts, String item) {
         String subject = "the dead-letter route that queue " + QueuePart.addressOf(parts) + " loses";
         return ofParts(new SearchTarget(tenant, item, subject, row -> ""), parts);
     }
 
     /**
-     * Searches the use of the auto-delete exchanges that lose their last binding with the queue, and of the queues that
-     * send it dead letters.
+     * Returns a search for what the queue's deletion affects indirectly: the auto-delete exchanges that lose their last
+     * binding, and the queues that send it dead letters.
      */
     SearchStep ofSources(TenantRecord tenant, GroupRecord group, String queue, long queueId) {
         String subject = "an auto-delete exchange that ends with queue " + group.name() + "/" + queue;
@@ -109,8 +113,9 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     }
 
     /**
-     * Searches for a queue or exchange in use whose dead letters or unroutable messages can reach the queue. Such a
-     * <em>fallback queue</em> is empty as long as nothing fails. The findings stop only changes that check settings.
+     * Returns a search for a queue or exchange in use whose dead letters or unroutable messages can reach the queue.
+     * Such a <em>fallback queue</em> looks unused as long as nothing fails. The findings have the kind {@code SETTING},
+     * so they refuse a change only if the request also checks settings.
      */
     SearchStep ofFallback(TenantRecord tenant, List<QueuePart> parts, GroupRoutes routes, String item) {
         GroupRecord group = parts.get(0).group();
@@ -167,9 +172,9 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     }
 
     /**
-     * Searches the use of any queue in these groups.
+     * Returns a search for the use of any queue in these queue groups.
      *
-     * @param groups home groups with their siblings
+     * @param groups the groups, including the sibling groups that contain their further partitions
      */
     SearchStep ofGroups(TenantRecord tenant, Collection<GroupRecord> groups, String subject, String item) {
         return firstOf(groups.stream()
@@ -237,8 +242,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     }
 
     /**
-     * Runs the search, unless no policy sets a route. That is checked only in format versions that do not record use,
-     * where the search could only report "may be in use".
+     * Runs the search for the change of a policy. Until the cluster enables {@link FormatFeature#LAST_USE}, the search
+     * can only report "may be in use", so it is skipped if no policy sets an alternate exchange or a dead-letter route.
      */
     private Future<List<UseFinding>> unlessNoPolicyRoutes(SearchTarget target, GroupRecord group, SearchStep step) {
         if (control.state().has(FormatFeature.LAST_USE) || !control.state().has(FormatFeature.POLICIES)) {
@@ -329,8 +334,8 @@ public record ShardUseSearch(ControlService control, DataShards shards) {
     }
 
     /**
-     * Searches the committed offsets of consumer groups, which are in the home group. A paused Kafka consumer fetches
-     * nothing, but its group has offsets.
+     * Returns a search for Kafka consumer groups that have committed offsets in these streams. A paused Kafka consumer
+     * fetches nothing, so only its group's offsets show that it uses a stream.
      */
     private SearchStep ofConsumerGroups(
             SearchTarget target, TenantRecord tenant, GroupRecord group, Collection<QueueRecord> queues) {

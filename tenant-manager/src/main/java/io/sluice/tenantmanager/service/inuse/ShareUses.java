@@ -15,9 +15,17 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds the accepted offers and the links that a change would stop. They count as in use, however idle they are. */
+/**
+ * Finds the sharing between tenants that a change would stop, so that {@code --safe} can refuse the change. An
+ * <em>offer</em> lets another tenant copy a stream. That tenant accepts it by creating a <em>link</em>, which copies
+ * the stream into one of its queues. An accepted offer and its link count as in use, however idle they are.
+ */
 record ShareUses(Shares shares, TenantRecord tenant) {
-    /** @param done the command's preview, which shows whether an acceptance replaces a link */
+    /**
+     * Returns the findings for a command that revokes or changes an offer, or removes or replaces a link.
+     *
+     * @param done the command's preview, which shows whether a new link replaces an existing one
+     */
     Removal of(ShareCommand command, ControlResult.Done done) {
         boolean removesLink =
                 command instanceof ShareCommand.RemoveLink || command instanceof ShareCommand.PutLink && done.created();
@@ -26,7 +34,7 @@ record ShareUses(Shares shares, TenantRecord tenant) {
         if (command instanceof ShareCommand.RevokeOffer revoke) {
             uses = ShareRules.named(own, revoke).stream().flatMap(offer -> ofOffer(offer, offer.describe()));
         } else if (command instanceof ShareCommand.PutOffer put && put.filter() != null) {
-            // A wider filter counts too, since no copy can be taken back.
+            // A wider filter counts too, since messages that the reader has copied cannot be taken back.
             uses = own.offers().stream()
                     .filter(offer -> offer.stream().isNamed(put.group(), put.queue())
                             && offer.reader().equals(put.reader())

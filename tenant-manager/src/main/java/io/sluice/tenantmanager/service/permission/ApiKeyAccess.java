@@ -27,8 +27,8 @@ public final class ApiKeyAccess {
     }
 
     /**
-     * Returns whether the own permissions include this one. A pattern covers another pattern exactly when it matches
-     * the other's text.
+     * Returns whether the permissions {@code own} include this one. Both may contain wildcards. One pattern includes
+     * another exactly when it matches the other pattern as literal text.
      */
     public static boolean covers(Permissions own, String permission) {
         int colon = permission.indexOf(':');

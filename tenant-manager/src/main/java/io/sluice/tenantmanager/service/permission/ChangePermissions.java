@@ -37,10 +37,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which commands of the control log a tenant's API key may request. A command that is not named here is only
- * for operators. Safe for any thread.
+ * Decides whether a tenant's API key may request an administrative command, such as deleting a queue or creating
+ * another API key. A command that is not named here is only for operators, who run the cluster. The private methods
+ * return the reason for a denial, or null if the command is allowed. Safe for any thread.
  *
- * @param force whether the request is forced, so that a new definition may rename a temporary queue of the same name
+ * @param force whether the request has {@code --force}. A newly defined queue may then displace a client's temporary
+ *     queue of the same name, which is renamed, and that needs further permissions
  */
 public record ChangePermissions(ControlState state, boolean force) {
     private static final String ALL = "*";
@@ -61,13 +63,13 @@ public record ChangePermissions(ControlState state, boolean force) {
         } else if (command instanceof LimitCommand.PatchRules patch) {
             return LimitRuleAccess.check(key, tenant, state.effectiveLimits(tenant), patch);
         } else if (command instanceof SoftDeleteCommand.UndeleteItem undelete) {
-            return ofItems(tenant, List.of(undelete.id()), item -> ofReturn(key, tenant, item, undelete));
+            return ofItems(tenant, List.of(undelete.id()), item -> ofUndeletion(key, tenant, item, undelete));
         } else if (command instanceof SoftDeleteCommand.UndeleteSubscription undelete) {
             return Refused.forbidden(deniedManage(key, undelete.group(), undelete.queue()));
         } else if (command instanceof SoftDeleteCommand.EraseItems erase) {
             return ofItems(tenant, erase.ids(), item -> deniedItem(key, tenant, item));
         } else if (command instanceof KeptKeyCommand kept) {
-            return ofKeptKeys(key, tenant, kept);
+            return ofSoftDeletedKeys(key, tenant, kept);
         } else if (command instanceof ShareCommand share) {
             return Refused.forbidden(ShareAccess.denied(key, state.shares().of(tenant.id()), share));
         }
@@ -148,6 +150,7 @@ public record ChangePermissions(ControlState state, boolean force) {
                 : Refused.forbidden(firstDenial(items.stream().map(denial)));
     }
 
+    /** Returns why the API key may not manage the soft-deleted queue, group or subscription, or null. */
     public static @Nullable String deniedItem(Principal key, TenantRecord tenant, DeletedItem item) {
         return deniedManage(key, tenant.present(item.home()).name(), item.isGroup() ? ALL : permissionName(item));
     }
@@ -158,10 +161,10 @@ public record ChangePermissions(ControlState state, boolean force) {
     }
 
     /**
-     * Returns why the API key may not undelete the item, or null. Under another name, the item's messages and routes
-     * fall under other permissions.
+     * Returns why the API key may not undelete the soft-deleted queue or group, or null. Permissions go by name, so an
+     * undeletion under another name must not give the key access to messages or routes that it lacked before.
      */
-    private @Nullable String ofReturn(
+    private @Nullable String ofUndeletion(
             Principal key, TenantRecord tenant, DeletedItem item, SoftDeleteCommand.UndeleteItem to) {
         String group = tenant.present(item.home()).name();
         if (!item.isGroup()
@@ -192,7 +195,7 @@ public record ChangePermissions(ControlState state, boolean force) {
      * Checks a command on soft-deleted API keys. To undelete or erase a key, the requester must be allowed to create
      * it, and to revoke the key that it replaces.
      */
-    private @Nullable Refused ofKeptKeys(Principal key, TenantRecord tenant, KeptKeyCommand command) {
+    private @Nullable Refused ofSoftDeletedKeys(Principal key, TenantRecord tenant, KeptKeyCommand command) {
         List<Long> ids = List.of();
         List<String> permissions = new ArrayList<>();
         if (command instanceof KeptKeyCommand.RetireKey retire) {
@@ -259,7 +262,10 @@ public record ChangePermissions(ControlState state, boolean force) {
                 .toList();
     }
 
-    /** Returns whether the name is reserved for merges. Only format version 5 identifies a merge source by its name. */
+    /**
+     * Returns whether the name is reserved for the source of a merge, which is a soft-deleted queue whose messages move
+     * into its successor. That is so only in format version 5, which recognizes such a source by its name.
+     */
     public static boolean isReservedForMerges(ControlState state, String name) {
         return QueueSurvey.isMergeName(name)
                 && state.has(FormatFeature.QUEUE_MERGES)

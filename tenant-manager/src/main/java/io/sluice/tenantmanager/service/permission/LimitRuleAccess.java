@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which limit rules a tenant's API key may change. The key must manage the rule's scope, the amount must be
- * within the tenant's own limit, and the operator's rules must stay untouched.
+ * Decides which limit rules a tenant's API key may change. A limit rule limits the rate of one queue group, queue or
+ * API key, which is its <em>scope</em>. The requesting key must be allowed to manage that scope, the rate must be
+ * within the tenant's own limit, and rules that an operator has set must stay untouched.
  */
 final class LimitRuleAccess {
     private LimitRuleAccess() {}

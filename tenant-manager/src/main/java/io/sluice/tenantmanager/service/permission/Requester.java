@@ -25,7 +25,7 @@ public record Requester(@Nullable Principal key, String from, boolean force, Str
         this(key, from, false, ADMIN);
     }
 
-    /** Returns a forced copy, for a change whose request already implies its consequences. */
+    /** Returns a copy with {@code force}, for a request that cannot set that flag but clearly intends the effects. */
     public Requester forcing() {
         return new Requester(key, from, /* force= */ true, operator);
     }

@@ -6,7 +6,10 @@ import io.sluice.tenantmanager.control.shares.TenantShares;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which offers and links a tenant's API key may change. */
+/**
+ * Decides which offers and links a tenant's API key may change. An <em>offer</em> lets another tenant copy a stream,
+ * and a <em>link</em> copies an offered stream into a queue.
+ */
 final class ShareAccess {
     private ShareAccess() {}
 
@@ -31,8 +34,8 @@ final class ShareAccess {
     }
 
     /**
-     * Checks the permissions for an offer. An API key that may consume and manage keys could grant access to the stream
-     * anyway, by creating another key.
+     * Returns why the API key may not change an offer of this stream, or null. It needs the permissions to consume the
+     * stream and to manage keys. With these, it could grant access anyway, by creating another key.
      */
     private static @Nullable String ofOffer(Principal key, String group, String queue) {
         if (!key.permissions().mayManageKeys()) {

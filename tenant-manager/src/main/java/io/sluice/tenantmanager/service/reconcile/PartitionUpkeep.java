@@ -22,10 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes the changes that span the partitions of a queue, while this node leads the control shard. It gives each
- * partition the policy of partition 0, and it ends each {@link TopicGrowth}. It compares the actual state of the
- * shards, so it also repairs what a crash or a restore has left half done. It works in rounds, and contacts one group
- * or partition at a time.
+ * Keeps the partitions of each queue consistent, which may be in different data shards. It runs in periodic rounds
+ * while this node leads the control shard, and has two jobs:
+ *
+ * <ul>
+ *   <li>It gives each partition the policy of partition 0.
+ *   <li>It ends each <em>growth</em>: the period in which a partition that was added to a topic retains all messages,
+ *       until the topic's subscriptions have been copied there ({@link TopicGrowth}).
+ * </ul>
+ *
+ * <p>It reads the actual state of the shards, so it also repairs what a crash or a restore has left half done.
  *
  * <p><em>Confined to:</em> its Vert.x context, except for {@link #lead}.
  */
@@ -35,7 +41,10 @@ public final class PartitionUpkeep {
     private static final long PAUSE_MS = 5_000;
     private static final long WARN_EVERY_MS = 60_000;
 
-    /** Gateways follow a growth within this time, or end their sessions. */
+    /**
+     * The minimum length of a growth. Within this time, each gateway attaches its consumers to the new partition, or
+     * ends their sessions.
+     */
     private static final long GROWTH_MS = 30_000;
 
     private final Vertx vertx;
@@ -114,7 +123,7 @@ public final class PartitionUpkeep {
     }
 
     private Future<Void> followPolicies(GroupRecord home) {
-        return here(definitions.syncPolicies(home.id(), !checked.contains(home.id())))
+        return onOwnContext(definitions.syncPolicies(home.id(), !checked.contains(home.id())))
                 .onSuccess(done -> checked.add(home.id()));
     }
 
@@ -144,7 +153,7 @@ public final class PartitionUpkeep {
      */
     Future<Void> grow(String tenant, TopicGrowth growth) {
         long id = growth.added().queue().id();
-        return here(growth.isUnderWay()).compose(growing -> {
+        return onOwnContext(growth.isUnderWay()).compose(growing -> {
             long nowMs = definitions.clock().getAsLong();
             if (!growing) {
                 checked.add(id);
@@ -156,7 +165,7 @@ public final class PartitionUpkeep {
             }
             return nowMs < endMs
                     ? Future.succeededFuture()
-                    : here(growth.end()).onFailure(cause -> warn(tenant, growth, cause));
+                    : onOwnContext(growth.end()).onFailure(cause -> warn(tenant, growth, cause));
         });
     }
 
@@ -173,7 +182,7 @@ public final class PartitionUpkeep {
         }
     }
 
-    private <T> Future<T> here(Future<T> answer) {
+    private <T> Future<T> onOwnContext(Future<T> answer) {
         return Future.fromCompletionStage(answer.toCompletionStage(), context);
     }
 }

@@ -27,14 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the decisions of the control shard to the data shards until they confirm them, and logs the confirmations.
+ * Sends committed changes from the control shard to the data shards. Each change, such as a new queue, creates a
+ * {@link ShardTask} in the control state. While this node leads the control shard, the reconciler retries each pending
+ * task until its data shard confirms it. It then appends the confirmation to the control log, which removes the task.
  *
- * <p>While this node leads the control shard, the reconciler works through the open tasks. The tasks of one group are
- * sent in order, but hundreds of queues at a time. Different groups are handled in parallel. A move also runs in
- * parallel to the other tasks of its group, since the group stays in use while it is copied.
+ * <p>The tasks of one queue group are sent in order, but up to 256 tasks for queues at a time. Different groups are
+ * handled in parallel. The move of a group to another shard also runs in parallel to the group's other tasks, since the
+ * group stays in use while it is copied.
  *
- * <p>Sending a task twice is harmless, since it carries its control index. Confirmations that arrive while others are
- * being logged form the next batch.
+ * <p>Sending a task twice is harmless: it carries the index of its command in the control log, by which a shard
+ * recognizes an outdated task. Confirmations that arrive while others are being appended form the next batch.
  *
  * <p><i>Confined to:</i> its Vert.x context, except for {@link #wake}, {@link #lead} and {@link #close}.
  */
@@ -55,7 +57,7 @@ public final class Reconciler implements AutoCloseable {
     private final SiblingDefinitions definitions;
     private final Function<List<Long>, Future<Void>> confirm;
     private final BiFunction<ShardTask, String, Future<Void>> callOff;
-    /** The groups whose tasks are being sent. Like all sets of groups here, it contains the keys from {@link #lane}. */
+    /** The groups whose tasks are being sent. Like all sets of groups here, it contains {@link #orderKey}s. */
     private final Set<Long> busyGroups = new HashSet<>();
     /**
      * The groups whose last attempt failed or did not finish, least recently tried first. They come after all others,
@@ -71,8 +73,8 @@ public final class Reconciler implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param confirm logs that tasks are done
-     * @param callOff logs that a move is cancelled, with the reason
+     * @param confirm appends to the control log that these tasks are done
+     * @param callOff appends to the control log that a move is cancelled, with the reason
      */
     public Reconciler(
             Vertx vertx,
@@ -89,7 +91,7 @@ public final class Reconciler implements AutoCloseable {
         this.confirm = confirm;
     }
 
-    /** Looks for open tasks, and sends them. */
+    /** Looks for pending tasks, and sends them. */
     public void wake() {
         context.runOnContext(any -> run());
     }
@@ -118,9 +120,9 @@ public final class Reconciler implements AutoCloseable {
             if (handled && task.kind() == ShardTask.Kind.MOVE_GROUP) {
                 moved.add(task.groupId());
             }
-            // Tasks after a finished move go to another shard, so they wait until the end of the move is logged.
-            if (!handled && !moved.contains(task.groupId()) && !busyGroups.contains(lane(task))) {
-                byGroup.computeIfAbsent(lane(task), any -> new ArrayList<>()).add(task);
+            // Tasks after a finished move go to another shard, so they wait until the move's end is committed.
+            if (!handled && !moved.contains(task.groupId()) && !busyGroups.contains(orderKey(task))) {
+                byGroup.computeIfAbsent(orderKey(task), any -> new ArrayList<>()).add(task);
             }
         }
         failedLast(byGroup.keySet()).forEach(group -> {
@@ -132,7 +134,7 @@ public final class Reconciler implements AutoCloseable {
     }
 
     /** Returns the key under which tasks are sent in order: the group's id, negated for a move. */
-    private static long lane(ShardTask task) {
+    private static long orderKey(ShardTask task) {
         return task.kind() == ShardTask.Kind.MOVE_GROUP ? -task.groupId() : task.groupId();
     }
 
@@ -208,8 +210,8 @@ public final class Reconciler implements AutoCloseable {
                 failed.tenant(),
                 failed.shard(),
                 message(cause));
-        failedGroups.add(lane(failed));
-        busyGroups.remove(lane(failed));
+        failedGroups.add(orderKey(failed));
+        busyGroups.remove(orderKey(failed));
         retryLater();
     }
 
@@ -303,8 +305,8 @@ public final class Reconciler implements AutoCloseable {
             flush();
             return;
         }
-        // The confirmation may or may not be logged. Tasks that stay open are confirmed again, without being sent to
-        // the shards again.
+        // The confirmation may or may not have been appended. Tasks that stay pending are confirmed again, without
+        // being sent to the shards again.
         LOG.warn("the confirmation of shard tasks could not be logged and will be retried: {}", message(failure));
         done.addAll(confirming);
         confirming.clear();

@@ -25,10 +25,15 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the definitions of queues to their shards. For a partition in a sibling group, it adds the policy of partition
- * 0 to the definition. Safe for any thread.
+ * Sends the definitions of queues to their data shards for the {@link Reconciler}, and gives all partitions of a queue
+ * the same policy.
  *
- * @param clock returns the control shard's time, by which a shard orders two readings of the policies
+ * <p>Partition 0 of each queue is in the <em>home group</em>, such as {@code orders}, which also stores the policies.
+ * Partition 3 is in the <em>sibling group</em> {@code orders~3}, which may be in another shard. So this class reads the
+ * home group's policies, and adds the matching one to the definition of each further partition. Safe for any thread.
+ *
+ * @param clock returns the control shard's time. It is sent with a policy, so that a shard can tell which of two copies
+ *     is newer
  */
 public record SiblingDefinitions(ControlState state, DataShards shards, LongSupplier clock) {
     private static final int QUEUES_AT_ONCE = 200;
@@ -75,9 +80,10 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
     }
 
     /**
-     * Copies the subscriptions into an added partition, so that clients find them at once. If that fails during a
-     * growth, {@link PartitionUpkeep} repeats it. Other streams have no growth, so the task itself fails unless their
-     * declared subscriptions get their modes.
+     * Copies the subscriptions into an added partition, so that clients find them at once. For a topic, or a stream
+     * with {@code keepUnacked}, a failure is ignored, because {@link PartitionUpkeep} retries the copy. For other
+     * streams only the modes of the declared subscriptions are copied. Nothing else would retry that, so a failure
+     * fails the task.
      */
     private Future<Void> copySubscriptions(ShardTask task, List<QueuePart> parts, QueuePart added) {
         TopicGrowth growth = new TopicGrowth(shards, task.tenantId(), parts.get(0), parts.get(1), added);
@@ -105,7 +111,7 @@ public record SiblingDefinitions(ControlState state, DataShards shards, LongSupp
     }
 
     /**
-     * Defines those partitions again whose policy differs from that of partition 0.
+     * Sends the definitions of those partitions again whose policy differs from that of partition 0.
      *
      * @param always whether to compare also if the group never had a policy
      */

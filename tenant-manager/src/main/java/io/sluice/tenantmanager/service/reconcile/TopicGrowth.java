@@ -18,8 +18,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Copies the durable subscriptions of a topic into a partition that was added. Until {@link #end}, the subscription
- * {@link DurablePage#GROWTH} retains all messages of that partition, so each step may be repeated. Safe for any thread.
+ * Copies the durable subscriptions of a topic into a partition that was added to it. Messages can arrive there before
+ * the copy. So during the <em>growth</em>, which lasts until {@link #end}, the placeholder subscription
+ * {@link DurablePage#GROWTH} retains all messages of that partition. Each method may be retried. Safe for any thread.
  *
  * @param first partition 0 of the topic
  * @param second partition 1, which may be the added one
@@ -39,8 +40,8 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
     }
 
     /**
-     * Copies the modes of the declared subscriptions. This is for a stream without a growth, whose added partition has
-     * only those subscriptions.
+     * Copies the modes of the declared subscriptions. This is for a stream without {@code keepUnacked}, whose added
+     * partition has no growth and gets only those subscriptions.
      */
     Future<Void> copyModes(Predicate<String> declared) {
         return copyAfter("", (name, mode) -> mode != SubscriptionMode.DEFAULT && declared.test(name));
@@ -75,7 +76,8 @@ record TopicGrowth(DataShards shards, long tenantId, QueuePart first, QueuePart 
     }
 
     /**
-     * Reads the modes in partition 0, which the released layout of a {@link DurablePage} lacks.
+     * Reads the modes of the subscriptions in partition 0. They need a separate query, because the wire format of a
+     * {@link DurablePage} has no field for them.
      *
      * @param last the last name of interest, or empty for all
      */

@@ -16,14 +16,15 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the soft-deleted queues, groups and subscriptions to erase now. These are the ones whose grace period has
- * ended, and further ones if heap, disk or a quota is short. Such early erasures begin with the tenant whose
- * soft-deleted items use the most. It has no side effects, and an instance serves one choice.
+ * Chooses the soft-deleted queues, groups and subscriptions that {@link ItemEraser} erases for good. A soft-deleted
+ * item can be undeleted during its <em>grace period</em>. It is erased when that period ends, or earlier if heap, disk
+ * or a quota is short. Early erasures mostly begin with the tenant whose soft-deleted items use the most. It has no
+ * side effects, and an instance serves one choice.
  */
 final class EraseChoice {
     static final String DUE = "grace period ended";
 
-    /** The bytes that are kept even if a disk is short. Erasing less would free no segment. */
+    /** Soft-deleted items may use this much disk even if a disk is short. Erasing less would free no log segment. */
     private static final long KEPT_ON_SHORT_DISK_BYTES = 16 << 20;
 
     private final Map<DeletedItem, String> chosen = new TreeMap<>(Comparator.comparingLong(DeletedItem::id));
@@ -35,7 +36,8 @@ final class EraseChoice {
      * @param heapBytes the heap that all of them together may use
      * @param freeDiskBytes the free disk space of the fullest node
      * @param storageQuota returns the quota of the tenant with that id; negative for none
-     * @param shortLived tests whether the tenant with that id is deleted, and was short-lived
+     * @param shortLived tests whether the tenant with that id was deleted within a week of its creation, as test
+     *     tenants are
      */
     record Capacity(
             long heapBytes,
@@ -73,8 +75,8 @@ final class EraseChoice {
         long othersBytes = byShortLived.getOrDefault(false, List.of()).stream()
                 .mapToLong(EraseChoice::heapBytes)
                 .sum();
-        // Short-lived tenants go first. Each of many test tenants has little, so the largest share would otherwise be a
-        // customer's.
+        // The items of short-lived tenants go first. Each of many test tenants has little, so erasing from the largest
+        // tenant would otherwise hit a customer.
         trim(
                 byShortLived.getOrDefault(true, List.of()),
                 EraseChoice::heapBytes,
@@ -92,6 +94,7 @@ final class EraseChoice {
         }
     }
 
+    /** Chooses further items among {@code some}, until the total size of the rest is at most {@code max}. */
     private void trim(List<DeletedItem> some, ToLongFunction<DeletedItem> size, long max, String reason) {
         if (some.stream().mapToLong(size).sum() <= max) {
             return;

@@ -27,8 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases soft-deleted items while this node leads the control shard. Once a second, {@link EraseChoice} chooses the
- * queues, groups and subscriptions, and {@link KeyEraseChoice} the API keys. Safe for any thread.
+ * Erases soft-deleted <em>items</em> for good, when their grace period has ended or their heap or disk is needed. Once
+ * a second, {@link EraseChoice} chooses the queues, groups and subscriptions, and {@link KeyEraseChoice} the API keys.
+ * This class then proposes the commands to the control log. It does so only while this node leads the control shard.
+ * Safe for any thread.
  */
 public final class ItemEraser implements AutoCloseable {
     // Log collectors filter by the name that this logger was released with.
@@ -39,8 +41,8 @@ public final class ItemEraser implements AutoCloseable {
     private static final long UNKNOWN_DISK_BYTES = Long.MAX_VALUE / 2;
 
     /**
-     * Soft-deleted items may always use 1/32 of the heap, so that a crowded heap does not end the grace period of small
-     * queues.
+     * Soft-deleted items may always use 1/32 of the heap that is available to tenants, so that a nearly full heap does
+     * not end the grace period of small queues.
      */
     private static final int HEAP_PARTS_ALWAYS_KEPT = 32;
 

@@ -11,12 +11,12 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * Chooses the soft-deleted API keys to erase now. These are the ones whose grace period has ended, and the oldest ones
- * of a tenant that has too many. If heap is short, the tenant whose keys use the most loses its oldest ones first. It
- * has no side effects.
+ * Chooses the soft-deleted API keys that {@link ItemEraser} erases for good. These are the ones whose grace period for
+ * an undeletion has ended, and the oldest ones of a tenant that has too many. If heap is short, the tenant whose keys
+ * use the most loses its oldest ones first. It has no side effects.
  */
 final class KeyEraseChoice {
-    /** Limits the work of a final revocation, which scans all soft-deleted API keys of its tenant. */
+    /** The maximum number of soft-deleted API keys of a tenant. Revoking a key for good scans all of them. */
     static final int MAX_PER_TENANT = Bounds.KEYS_PER_TENANT;
 
     /** The API keys of one tenant, oldest deletion first, and their total heap. */

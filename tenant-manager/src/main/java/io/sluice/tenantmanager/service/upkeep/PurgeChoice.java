@@ -12,22 +12,23 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the soft-deleted tenants to purge now. These are the ones whose grace period has ended, and further ones if
- * active tenants need their heap or disk. It has no side effects, and an instance serves one choice.
+ * Chooses the soft-deleted tenants that {@link TenantPurger} <em>purges</em>, which erases them for good. A tenant can
+ * be undeleted during its grace period. It is purged when that period ends, or earlier if active tenants need its heap
+ * or disk. This class has no side effects, and an instance serves one choice.
  *
- * <p><em>Invariants:</em> a tenant whose grace period the operator has chosen is never purged early. Its heap and disk
- * reduce the capacity for the others.
+ * <p><em>Invariants:</em> a tenant is <em>guaranteed</em> if the operator has chosen its grace period explicitly. It is
+ * never purged early, and its heap and disk reduce the capacity for the others.
  */
 final class PurgeChoice {
     private static final String DUE = "grace period ended";
     private static final String HEAP = "memory needed for queues";
     private static final String DISK = "disk space needed";
 
-    /** The bytes that are kept even if a disk is short. Purging less would free no segment. */
+    /** Soft-deleted tenants may use this much disk even if a disk is short. Purging less would free no log segment. */
     private static final long KEPT_ON_SHORT_DISK_BYTES = 16 << 20;
 
     /**
-     * Soft-deleted tenants may always use 1/64 of the heap, so that a crowded heap does not end the grace period of
+     * Soft-deleted tenants may always use 1/64 of the heap, so that a nearly full heap does not end the grace period of
      * small tenants.
      */
     private static final int HEAP_PARTS_ALWAYS_KEPT = 64;
@@ -41,7 +42,7 @@ final class PurgeChoice {
     /**
      * A soft-deleted tenant.
      *
-     * @param messages see {@code Offboarding.messagesOf}
+     * @param messages the number of its messages, from {@code Offboarding.messagesOf}
      * @param heapBytes what a purge would free
      */
     record Kept(DeletedTenant tenant, long messages, long heapBytes) {
@@ -145,9 +146,10 @@ final class PurgeChoice {
     }
 
     /**
-     * Returns the tenants in the order in which they are purged for heap. Those with the fewest messages come first,
-     * and among equals the oldest. The latest deletion with messages comes late, since a mistake is mostly noticed
-     * soon. One that asks for a chosen grace period comes last, but before all tenants with messages if it has none.
+     * Returns the tenants in the order in which they are purged for heap. All tenants without messages come first.
+     * Within each of the two classes, a tenant that is about to be deleted with a chosen grace period comes last.
+     * Before it comes the most recently deleted tenant with messages, since a mistaken deletion is mostly noticed soon.
+     * The others are ordered by their number of messages, and then oldest first.
      */
     private List<Kept> inOrderForHeap() {
         long latestMs = others.values().stream()

@@ -31,9 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the idle retry and dead-letter topics of RocketMQ and Pulsar while this node leads the control shard (ADR
- * 0288). A query finds them, so nothing is logged while none is due. The shard then checks each again and closes it, so
- * that no message is confirmed before the deletion. Safe for any thread.
+ * Deletes the retry and dead-letter topics of RocketMQ and Pulsar clients once they are idle (ADR 0288). It runs
+ * periodically while this node leads the control shard, and takes three steps:
+ *
+ * <ol>
+ *   <li>A read-only query to the topics' data shard finds the idle ones, so nothing is appended to a Raft log while
+ *       none is idle.
+ *   <li>A command makes that data shard check a topic again, and block publishes to it for a minute.
+ *   <li>A command to the control shard soft-deletes the topic. If it is delayed beyond that minute, a new message can
+ *       be confirmed before the deletion. The topic can then be undeleted for a day.
+ * </ol>
+ *
+ * <p>Safe for any thread.
  */
 public final class RetryTopicExpiry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RetryTopicExpiry.class);
@@ -41,12 +50,13 @@ public final class RetryTopicExpiry implements AutoCloseable {
     private static final long MAX_PERIOD_MS = 60_000;
     private static final int MAX_QUERY_QUEUES = 200;
 
-    /** A topic whose closing took longer is left for the next round, since it might open before its deletion. */
-    private static final long CLOSE_TIMEOUT_MS = 5_000;
-
     /**
-     * The grace period preserves a message that arrives if the deletion is delayed until the topic has opened again.
+     * If blocking the publishes takes longer, the topic is left for the next round, since the block might end before
+     * the deletion.
      */
+    private static final long BLOCK_TIMEOUT_MS = 5_000;
+
+    /** The time for which a deleted topic can be undeleted, in case it got a message after the block had ended. */
     private static final long GRACE_MS = TimeUnit.DAYS.toMillis(1);
 
     private final Vertx vertx;
@@ -60,7 +70,10 @@ public final class RetryTopicExpiry implements AutoCloseable {
     private final long timer;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    /** When this leader first saw each topic, by queue id. A new topic has no last use that would protect it. */
+    /**
+     * When this leader first saw each topic, by queue id. A new topic has never been used, and so would look idle at
+     * once. It is therefore queried only after {@code idleMs} or an hour, whichever is shorter.
+     */
     private volatile Map<Long, Long> firstSeenMs = Map.of();
 
     private record Batch(TenantRecord tenant, GroupRecord group, Map<Long, QueueRecord> topics) {}
@@ -135,10 +148,10 @@ public final class RetryTopicExpiry implements AutoCloseable {
         return shards.ask(batch.group.shard(), ShardQuestion.IDLE_QUEUES, query)
                 .compose(idle -> sequentially(
                         idle.queueIds().stream().map(batch.topics::get).toList(),
-                        topic -> closeAndDelete(batch.tenant, batch.group, topic)));
+                        topic -> blockAndDelete(batch.tenant, batch.group, topic)));
     }
 
-    private Future<Void> closeAndDelete(TenantRecord tenant, GroupRecord group, QueueRecord topic) {
+    private Future<Void> blockAndDelete(TenantRecord tenant, GroupRecord group, QueueRecord topic) {
         ControlCommand delete = new SoftDeleteCommand.RetireItem(
                 tenant.name(), group.name(), topic.name(), GRACE_MS, KeptContents.NONE);
         if (!isUnchanged(tenant, group, topic) || !isValid.test(delete)) {
@@ -147,7 +160,7 @@ public final class RetryTopicExpiry implements AutoCloseable {
         return shards.tell(
                         group.shard(),
                         DeclareCommand.expiry(topic.name(), idleMs).forGroup(tenant.id(), group.id()))
-                .timeout(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .timeout(BLOCK_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .compose(refusal -> refusal.isEmpty() && isUnchanged(tenant, group, topic)
                         ? propose.apply(delete).mapEmpty()
                         : Future.succeededFuture());

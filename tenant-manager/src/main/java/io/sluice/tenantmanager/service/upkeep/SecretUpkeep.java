@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires API keys, the old secrets of rotated keys, and temporary limits when they are due. It also re-encrypts the
- * secrets that are encrypted with an older key of the cluster. It proposes these commands while this node leads the
- * control shard, and all nodes apply them from the log. No timer runs while nothing is pending.
+ * Ends API keys, the old secrets of rotated API keys, and temporary limit rules when their time is up. After the
+ * cluster's encryption key has changed, it also re-encrypts the stored signing secrets of API keys. It proposes these
+ * commands while this node leads the control shard, and all nodes apply them from the control log. No timer runs while
+ * nothing is pending.
  *
  * <p><i>Confined to:</i> its Vert.x context, except for {@link #changed}, {@link #lead} and {@link #close}.
  */
@@ -42,7 +43,7 @@ public final class SecretUpkeep implements AutoCloseable {
     private static final long MAX_WAIT_MS = 10_000;
 
     /** The maximum number of secrets that one scan re-encrypts. Each of these changes triggers another scan. */
-    private static final int SEALED_AT_ONCE = 100;
+    private static final int MAX_RESEALED = 100;
 
     private final Vertx vertx;
     private final Context context;
@@ -113,12 +114,12 @@ public final class SecretUpkeep implements AutoCloseable {
                 } else if (old != null) {
                     nextMs = Math.min(nextMs, old.endsMs());
                 }
-                if (sealed.size() < SEALED_AT_ONCE) {
+                if (sealed.size() < MAX_RESEALED) {
                     key.secrets().forEach(secret -> reseal(tenant, key, secret, sealed));
                 }
             }
             keptKeys(tenant)
-                    .takeWhile(key -> sealed.size() < SEALED_AT_ONCE)
+                    .takeWhile(key -> sealed.size() < MAX_RESEALED)
                     .forEach(key -> key.secrets().forEach(secret -> reseal(tenant, key, secret, sealed)));
         }
         if (nextMs < Long.MAX_VALUE) {
@@ -129,7 +130,7 @@ public final class SecretUpkeep implements AutoCloseable {
         sealed.forEach(command -> perform(command, "the secret is encrypted with the cluster's new key"));
         state.offboarding().kept().values().stream()
                 .flatMap(deleted -> sealKept(deleted.record()))
-                .limit(SEALED_AT_ONCE)
+                .limit(MAX_RESEALED)
                 .forEach(command -> perform(command, "a deleted tenant's secret is encrypted with the new key"));
     }
 

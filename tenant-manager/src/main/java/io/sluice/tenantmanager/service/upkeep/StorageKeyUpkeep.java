@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the storage encryption keys that are due to the control log, while this node leads the control shard. It acts
- * after each entry without delay, since the publishes of a new tenant wait for the tenant's key. Safe for any thread.
+ * Provides the keys that encrypt tenants' stored data. While this node leads the control shard, it appends the keys
+ * that {@link KeyRing#due} returns to the control log, such as the key of a new tenant. It checks after each entry
+ * without delay, since the publishes of a new tenant wait for that key. Safe for any thread.
  */
 public final class StorageKeyUpkeep {
     // Log collectors filter by the name that this logger was released with.
@@ -43,7 +44,10 @@ public final class StorageKeyUpkeep {
         this.propose = propose;
     }
 
-    /** Forgets destroyed keys, and logs those that are due. Call it after each control entry, on every node. */
+    /**
+     * Drops destroyed keys from memory and, on the leader, proposes the keys that are due. Call it after each entry of
+     * the control log, on every node.
+     */
     public void applied() {
         keys.forgetDestroyed();
         wake();

@@ -31,8 +31,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Purges soft-deleted tenants while this node leads the control shard. Once a second, {@link PurgeChoice} chooses them.
- * Safe for any thread.
+ * <em>Purges</em> soft-deleted tenants, which erases them for good, when their grace period has ended or their heap or
+ * disk is needed. Once a second, {@link PurgeChoice} chooses the tenants, and this class proposes the commands to the
+ * control log. It does so only while this node leads the control shard. Any node can call {@link #forecast} before a
+ * deletion. Safe for any thread.
  */
 public final class TenantPurger implements AutoCloseable {
     // Log collectors filter by the name that this logger was released with.
@@ -54,10 +56,14 @@ public final class TenantPurger implements AutoCloseable {
 
     /** The outcome of a tenant's deletion. */
     public enum Fate {
-        /** The deletion is logged with its grace period. The tenant can still be among those that are purged next. */
+        /** The tenant is soft-deleted with its grace period. It can still be among those that are purged next. */
         KEPT,
-        /** The tenant has no messages and does not fit, so it is purged at once. */
+        /** The tenant has no messages, and there is no capacity to retain it, so it is purged at once. */
         PURGED,
+        /**
+         * The deletion is refused. There is no capacity for the grace period that it asks for, or the chosen grace
+         * periods of other tenants leave none for its messages.
+         */
         REFUSED
     }
 

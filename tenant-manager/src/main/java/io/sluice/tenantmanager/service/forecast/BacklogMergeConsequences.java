@@ -6,9 +6,11 @@ import io.sluice.tenantmanager.service.inspect.Surveys;
 import java.util.List;
 
 /**
- * Finds the changes of a queue's type whose {@link BacklogMerge} would pause the shard for long. Safe for any thread.
+ * Warns of a change of a queue's type whose {@link BacklogMerge} would pause the data shard for long. The shard merges
+ * the queue's backlogs within one command, and serves none of its queues meanwhile. Such a change needs
+ * {@code --force}. Safe for any thread.
  */
-record RefillConsequences(Surveys surveys) {
+record BacklogMergeConsequences(Surveys surveys) {
     static final long MAX_MERGED_RUNS = 15_000_000;
 
     List<ConsequenceQuery> about(TenantRecord before, TenantRecord after) {
@@ -20,7 +22,11 @@ record RefillConsequences(Surveys surveys) {
                 .toList();
     }
 
-    /** @param runs see {@link QueueSurvey.Subject#INTERLEAVED} */
+    /**
+     * Returns the risk if the merge is too large.
+     *
+     * @param runs the number of runs of messages that the merge loads from disk; see {@link BacklogMerge#runs}
+     */
     static List<Consequence> of(String queue, long runs, long heapBytes) {
         return runs <= MAX_MERGED_RUNS
                 ? List.of()

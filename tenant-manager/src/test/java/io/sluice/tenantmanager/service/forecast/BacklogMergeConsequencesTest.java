@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class RefillConsequencesTest {
+class BacklogMergeConsequencesTest {
     @Test
     void aMergeThatCouldExhaustTheHeapNeedsForce() {
-        assertThat(RefillConsequences.of("g/q", RefillConsequences.MAX_MERGED_RUNS, 90_000_000))
+        assertThat(BacklogMergeConsequences.of("g/q", BacklogMergeConsequences.MAX_MERGED_RUNS, 90_000_000))
                 .isEmpty();
-        assertThat(RefillConsequences.of("g/q", 100_000_000, 600_000_000))
+        assertThat(BacklogMergeConsequences.of("g/q", 100_000_000, 600_000_000))
                 .singleElement()
                 .satisfies(risk -> {
                     assertThat(risk.needsForce()).isTrue();
