@@ -23,8 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link Admission} with one {@link Gate} for each tenant on this node. It opens a gate at its first use,
- * updates it when the tenant changes, and passes it the usage that shards and other nodes report.
+ * Enforces the rate limits and quotas of all tenants on this node. Gateways and the admin API call {@link #gate} to get
+ * a tenant's {@link Gate}, which decides whether a connection, publish, delivery or operation may proceed. This class
+ * creates a gate at its first use, updates it when the tenant's limits change, and passes it the usage that shards and
+ * other nodes report.
  *
  * <p><i>Confined to:</i> any thread may use the gates; changes arrive on the control shard's apply thread.
  */
@@ -37,7 +39,7 @@ public final class AdmissionControl implements Admission {
     private final UsageReports reports = new UsageReports();
     private volatile Consumer<ShardUsage> onShardUsage = usage -> {};
 
-    /** Creates an admission without a heap limit. */
+    /** Creates an instance that does not limit the tenants' heap. */
     public AdmissionControl(Directory directory, TokenSource source, Meters meters) {
         this(directory, source, meters, HeapAccount.unlimited());
     }
@@ -148,7 +150,10 @@ public final class AdmissionControl implements Admission {
         return gate == null ? Usage.NONE : gate.usage();
     }
 
-    /** Returns whether the tenant's clients were just throttled at this limit because Hazelcast is slow. */
+    /**
+     * Returns whether the tenant's clients were throttled at this limit in the last two seconds because Hazelcast is
+     * slow or unavailable.
+     */
     public boolean waitedForGrid(String tenant, String limit) {
         TenantView view = directory.tenant(tenant);
         Gate gate = view == null ? null : gates.get(view.tenantId());
@@ -156,7 +161,7 @@ public final class AdmissionControl implements Admission {
     }
 
     /**
-     * Returns the text of the event for throttling by a slow Hazelcast.
+     * Returns the text of the event that tells operators that clients are throttled because Hazelcast is slow.
      *
      * @param limit as in "limit operations.perSecond"
      */

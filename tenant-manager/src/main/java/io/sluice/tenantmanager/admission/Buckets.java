@@ -6,8 +6,9 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tenant's effective limits, with a token bucket for each limit that is a rate. Immutable: a change of the limits
- * creates another instance, which reuses the buckets.
+ * One tenant's effective limits, with a token bucket for each of its five rate limits. A bucket is null if its rate is
+ * unlimited. A change of the limits creates another instance, which reuses the buckets and so keeps their remaining
+ * tokens. Immutable.
  */
 record Buckets(
         Limits limits,
@@ -22,6 +23,12 @@ record Buckets(
     static final String DELIVER_MESSAGES = "deliver.messagesPerSecond";
     static final String DELIVER_BYTES = "deliver.bytesPerSecond";
 
+    /**
+     * Creates the buckets for these limits.
+     *
+     * @param before the previous instance, or null. Its buckets are reconfigured, or closed if their rate is now
+     *     unlimited
+     */
     static Buckets open(TokenSource source, long tenantId, Limits limits, boolean suspended, @Nullable Buckets before) {
         return new Buckets(
                 limits,
@@ -96,6 +103,7 @@ record Buckets(
         return rate == null ? 0 : rate.perSecond();
     }
 
+    /** Returns whether a slow or unavailable Hazelcast has recently caused a wait at this limit. */
     boolean waitedForGrid(String limit) {
         TokenBucket bucket = switch (limit) {
             case PUBLISH_MESSAGES -> publishMessages;

@@ -7,15 +7,23 @@ import io.sluice.tenantmanager.spi.TokenSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the {@link PublishDebt} of a {@link Gate}. Each repayment takes half of the refill from a bucket, or all
- * tokens beyond half of its burst if that is more. So the debt gets the whole rate while nobody else publishes. Both
- * amounts are divided by the number of nodes that share the limit.
+ * Spreads the rate-limit cost of large batches over time, so that one batch does not empty a tenant's token buckets and
+ * stall its other publishers. Each {@link Gate} has one.
+ *
+ * <p>The <em>debt</em> is the tokens for batches that the gateway has stored although the buckets lacked those tokens.
+ * It is counted here, apart from the buckets. A <em>repayment</em> takes tokens from a bucket and lowers the debt by as
+ * much. It takes half of the refill since the last repayment (all of it if the bucket is full), or all tokens beyond
+ * half of the burst if that is more. So other publishers keep half of the rate, and the debt gets the whole rate while
+ * nobody else publishes. The amount is divided by the number of nodes that share the limit.
  */
 final class DebtLedger implements PublishDebt {
     private static final double NS_PER_S = 1e9;
     private static final int SMALL_BATCHES_PER_SECOND = 10;
 
-    /** The longest interval that one repayment covers. The bucket has not kept the tokens of a longer one. */
+    /**
+     * A repayment counts at most this many seconds of refill, because the bucket may not have kept the tokens of a
+     * longer interval.
+     */
     private static final double LONGEST_STEP_S = 0.2;
 
     private final TokenSource source;
@@ -30,7 +38,10 @@ final class DebtLedger implements PublishDebt {
         follow(rates);
     }
 
-    /** The debt at one rate. The counters only grow. */
+    /**
+     * The debt for one rate limit, messages or bytes: {@code borrowed} minus {@code repaid} tokens. Both counters only
+     * grow.
+     */
     private static final class Account {
         volatile @Nullable Rated rated;
         long borrowed;
@@ -39,7 +50,7 @@ final class DebtLedger implements PublishDebt {
         /** The fraction of a token that is due, and is carried over to the next repayment. */
         double carry;
 
-        /** Applies a changed rate. As in a bucket, the debt is then capped at one second of the new rate. */
+        /** Applies a changed rate limit. As in a bucket, the debt is then capped at one second of the new rate. */
         void follow(@Nullable Rated changed) {
             Rated before = rated;
             if (changed == null || before == null || !changed.rate().equals(before.rate())) {

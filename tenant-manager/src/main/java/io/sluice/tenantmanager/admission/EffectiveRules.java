@@ -15,10 +15,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effective limit rules of one tenant on this node: a token bucket for each rule that is a rate, and a report for
- * each observed quota. A rate keeps its bucket when its value changes.
+ * Applies one tenant's limit rules on this node, for its {@link Gate}. A <em>limit rule</em> adds to the tenant's own
+ * limits: it limits one queue group, queue or API key, or it is only <em>observed</em>, which means that exceeding it
+ * is reported but not prevented.
  *
- * <p>Safe for any thread.
+ * <p>Each rule that is a rate gets a {@link RuleBucket}, which keeps its tokens when the rule's value changes. Each
+ * observed quota gets a {@link RuleReport}. Safe for any thread.
  */
 final class EffectiveRules {
     private final TokenSource source;
@@ -45,6 +47,10 @@ final class EffectiveRules {
         return deliver;
     }
 
+    /**
+     * Applies the tenant's current rules, and checks the observed quotas of groups and queues if their number has
+     * risen.
+     */
     synchronized void follow(TenantView tenant) {
         if (!tenant.rules().equals(rules)) {
             rules = tenant.rules();

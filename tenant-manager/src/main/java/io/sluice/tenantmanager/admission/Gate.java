@@ -14,14 +14,19 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one tenant's rate limits and quotas on this node. {@link Quotas} counts the quotas.
+ * Applies one tenant's rate limits and quotas on this node. The gateway calls it before it accepts a connection, a
+ * publish or an operation, and when it delivers. The result is a {@link Verdict}: admitted, throttled for some time, or
+ * refused. Rates are token buckets ({@link Buckets}); {@link Quotas} counts the quotas.
  *
- * <p>A producer reserves tokens in advance, for the credit that it gets; see {@link PublishRates}. A publish beyond
- * that credit takes its tokens even if too few are left. The bucket is then in debt, and the verdict says for how long.
- * A publish that would leave a debt of more than one second of the rate is refused.
+ * <p>A producer's <em>credit</em> is how much it may send without waiting. The tokens for it are taken in advance; see
+ * {@link PublishRates}. A publish beyond the credit takes its tokens even if too few are left. The bucket's level is
+ * then negative, which is called a <em>debt</em>, and the verdict says how long the refill needs to bring it back to 0.
+ * A publish that would leave a debt of more than one second of the rate is refused, with the exceptions that
+ * {@link PublishRates} lists.
  *
- * <p>In reject mode, the bucket must have the tokens, or be full if the batch is larger than the burst. Two event loops
- * that check at the same instant may both pass; the next publish then waits for the debt.
+ * <p>In <em>reject mode</em>, which the tenant's limits or the caller choose, a publish over the rate is refused
+ * instead of throttled: the bucket must have the tokens, or be full if the batch is larger than the burst. Two event
+ * loops that check at the same instant may both pass; later publishes are then refused until the bucket has refilled.
  */
 final class Gate implements TenantGate {
     private final String tenant;
@@ -112,7 +117,7 @@ final class Gate implements TenantGate {
 
     @Override
     public Verdict enter() {
-        Verdict closed = closed(buckets);
+        Verdict closed = refusalIfClosed(buckets);
         if (closed != null) {
             return closed;
         }
@@ -134,7 +139,7 @@ final class Gate implements TenantGate {
     @Override
     public Verdict checkPublish(int messages, long bytes, int largestBytes) {
         Buckets b = buckets;
-        Verdict closed = closed(b);
+        Verdict closed = refusalIfClosed(b);
         if (closed != null) {
             return closed;
         }
@@ -187,7 +192,7 @@ final class Gate implements TenantGate {
     @Override
     public Verdict reservePublish(int messages, long bytes) {
         PublishRates rates = publishRates;
-        Verdict.Paced paced = rates.debt();
+        Verdict.Paced paced = rates.waitForToken();
         if (paced != null) {
             meters.throttledUntil(paced.limit(), source.nowNs(), paced.waitNs());
             return paced;
@@ -236,15 +241,15 @@ final class Gate implements TenantGate {
             return Verdict.ADMITTED;
         }
         if (reject || b.limits().rejectOverRate()) {
-            Verdict refused = tooEarly(b, messages, bytes);
+            Verdict refused = refusalInRejectMode(b, messages, bytes);
             if (refused != null) {
                 return refused;
             }
         }
-        Verdict.Refused tooDeep = publishRates.tooDeep(messages, bytes, atomic);
-        if (tooDeep != null) {
-            meters.refused(tooDeep.limit());
-            return tooDeep;
+        Verdict.Refused overLimit = publishRates.refusalForDebt(messages, bytes, atomic);
+        if (overLimit != null) {
+            meters.refused(overLimit.limit());
+            return overLimit;
         }
         return take(perMessage, messages, Buckets.PUBLISH_MESSAGES, perByte, bytes, Buckets.PUBLISH_BYTES);
     }
@@ -280,7 +285,7 @@ final class Gate implements TenantGate {
         return new Verdict.Paced(limit, waitNs, slower == null ? 0 : slower.available(), buckets.perSecond(limit));
     }
 
-    private @Nullable Verdict tooEarly(Buckets b, int messages, long bytes) {
+    private @Nullable Verdict refusalInRejectMode(Buckets b, int messages, long bytes) {
         TokenBucket perMessage = b.publishMessages();
         TokenBucket perByte = b.publishBytes();
         long messageWaitNs = perMessage == null ? 0 : perMessage.shortfallNs(messages);
@@ -332,7 +337,7 @@ final class Gate implements TenantGate {
     @Override
     public Verdict checkPrefetch(int prefetchCount) {
         Buckets b = buckets;
-        Verdict closed = closed(b);
+        Verdict closed = refusalIfClosed(b);
         return closed != null ? closed : quotas.checkPrefetch(b.limits(), prefetchCount);
     }
 
@@ -360,7 +365,7 @@ final class Gate implements TenantGate {
     @Override
     public Verdict checkUnacked() {
         Buckets b = buckets;
-        Verdict closed = closed(b);
+        Verdict closed = refusalIfClosed(b);
         return closed != null ? closed : quotas.checkUnacked(b.limits());
     }
 
@@ -370,7 +375,8 @@ final class Gate implements TenantGate {
         return max < 0 ? Long.MAX_VALUE : Math.max(1, max - quotas.unackedMessages());
     }
 
-    private @Nullable Verdict closed(Buckets b) {
+    /** Returns the refusal for a deleted or suspended tenant, or null. */
+    private @Nullable Verdict refusalIfClosed(Buckets b) {
         if (gone) {
             meters.refused("deleted");
             return new Verdict.Refused(ErrorCode.UNAUTHENTICATED, "", "the tenant does not exist any more", 0);

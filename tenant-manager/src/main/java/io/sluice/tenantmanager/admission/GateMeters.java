@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * One tenant's admission metrics: the refused requests, and the time for which it was throttled. Safe for any thread.
+ * The metrics of one tenant's {@link Gate}: the number of refused requests by reason, and the time for which the tenant
+ * was throttled, by limit. Safe for any thread.
  */
 final class GateMeters {
     private static final List<LimitName> REFUSING = List.of(
@@ -33,8 +34,8 @@ final class GateMeters {
     }
 
     /**
-     * Creates the series with the value 0, so that an alert sees their first increase. Tenants without clients need
-     * none.
+     * Creates the Prometheus series with the value 0, because an alert cannot see an increase in a series that did not
+     * exist before. The gate calls this when a client arrives, so tenants without clients get no series.
      */
     void startAtZero() {
         if (started.getAndSet(true)) {

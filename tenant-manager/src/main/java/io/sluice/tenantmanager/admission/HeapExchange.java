@@ -14,14 +14,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Exchanges reports between nodes about the tenants that have no capacity left in a node's heap. A follower must store
- * whatever its leader admits, so the leader refuses on its behalf. A report also says by how much the heap is overfull,
- * so that leaders evict idle producers for it. Safe for any thread.
+ * Tells the other nodes which tenants have reached their heap limit on this node, and passes their reports to this
+ * node's {@link HeapAccount}. A follower cannot refuse what its shard's leader has accepted, so the leader must refuse
+ * a tenant that is at its limit on another node. A report also says by how many bytes the node's heap is over its
+ * limit, so that leaders evict idle producers to free heap there.
+ *
+ * <p>A node reports every 250 ms while it is at a limit, and once more afterwards. Safe for any thread.
  */
 public final class HeapExchange implements AutoCloseable {
     private static final String ADDRESS = "limits.heap@";
     private static final long EVERY_MS = 250;
-    /** A report expires after this number of rounds, unless it is repeated. */
+    /** A received report expires after this many intervals of {@link #EVERY_MS}, unless its node sends another. */
     private static final int LASTING_ROUNDS = 8;
 
     private final Vertx vertx;
@@ -37,7 +40,7 @@ public final class HeapExchange implements AutoCloseable {
     /**
      * Another node's last report.
      *
-     * @param full the ids of the tenants without capacity, by the label of a heap use
+     * @param full for the label of each {@link HeapUse}, the ids of the tenants that may not use more heap for it
      */
     private record Received(JsonObject full, long excessBytes, long round) {}
 

@@ -11,7 +11,9 @@ import io.sluice.tenantmanager.spi.TokenSource;
 import java.time.Duration;
 
 /**
- * Provides Bucket4j token buckets in this node's memory. Each node that uses them grants the whole rate.
+ * Provides the token buckets for rate limits from this node's memory, with Bucket4j. The buckets are not shared: each
+ * call of {@link #open} creates a new one, and each node that uses this class grants the whole rate.
+ * {@code LeasedTokenSource} is the alternative that limits the sum over all nodes.
  *
  * <p>The buckets are synchronized, because Bucket4j's lock-free bucket copies its state for each call.
  */
@@ -50,7 +52,10 @@ public final class LocalTokenSource implements TokenSource {
                     .build();
         }
 
-        /** Uses the same id in each configuration, so that Bucket4j carries the remaining tokens over to a new one. */
+        /**
+         * Converts a rate to Bucket4j's form. The id is always the same, so that Bucket4j keeps the remaining tokens
+         * when the rate changes.
+         */
         private static Bandwidth bandwidth(Limits.Rate rate) {
             return Bandwidth.builder()
                     .capacity(rate.burst())

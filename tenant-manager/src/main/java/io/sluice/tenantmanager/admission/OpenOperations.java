@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges a tenant's requests to the control shard to its operations rate, and limits how many of them are open at
- * once, because all tenants share the control shard. Safe for any thread.
+ * Limits a tenant's management requests, such as calls of the admin API, because all tenants share the control shard
+ * that serves them. Each request takes one token of the rate limit {@code operations.perSecond}. A tenant may also have
+ * at most {@link #MAX_AT_ONCE} requests <em>open</em> (in progress) on this node. Safe for any thread.
  */
 public final class OpenOperations {
     private static final int MAX_AT_ONCE = 8;
@@ -21,14 +22,17 @@ public final class OpenOperations {
         this.admission = admission;
     }
 
-    /** Charges one operation, for a request that completes at once. */
+    /**
+     * Takes one token of the operations rate, or returns a refusal. It is for a request that completes at once, and so
+     * is never open.
+     */
     public Verdict take(long tenantId) {
         return admission.gate(tenantId).takeOperations(1);
     }
 
     /**
-     * Charges one operation and counts the request as open. Returns a refusal, or null; after null, the caller must
-     * call {@link #close}.
+     * Takes one token of the operations rate, and counts the request as open. Returns a refusal, or null; after null,
+     * the caller must call {@link #close} when the request ends.
      */
     public Verdict.@Nullable Refused open(long tenantId) {
         if (take(tenantId) instanceof Verdict.Refused refused) {

@@ -8,14 +8,19 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Applies one tenant's rate limit for operations on this node.
+ * Applies one tenant's rate limit {@code operations.perSecond} on this node, for its {@link Gate}. Operations are
+ * requests such as REST calls and opening a producer, which are refused over the rate ({@link #take}), and acks and
+ * pull receives, which are delayed instead ({@link #charge}).
  *
- * <p>Requests that are refused together get staggered retry times. With the same time, all but the first would be
- * refused again. Safe for any thread.
+ * <p>Each refusal tells the client when to retry. Requests that are refused together get staggered times, because if
+ * all retried at the same time, all but the first would be refused again. Safe for any thread.
  */
 final class OperationRate {
     static final String LIMIT = "operations.perSecond";
-    /** The longest retry time. Slots of clients that never retry must not delay other clients without end. */
+    /**
+     * The longest delay before a retry. Each refusal pushes the next retry time further out, even if its client never
+     * retries, so the delay needs a limit.
+     */
     private static final long MAX_RETRY_NS = 10_000_000_000L;
 
     private static final long SECOND_NS = 1_000_000_000L;
@@ -57,8 +62,8 @@ final class OperationRate {
     }
 
     /**
-     * Takes tokens for work that is already done, even into debt. It takes none once the debt is one second of the
-     * rate.
+     * Takes tokens for work that is already done, even if the bucket's level becomes negative, and returns how long the
+     * tenant is throttled. It takes none once the level is one second of the rate below 0.
      */
     Verdict charge(Buckets buckets, int count) {
         TokenBucket bucket = buckets.operations();

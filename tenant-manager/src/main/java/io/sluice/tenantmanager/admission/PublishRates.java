@@ -8,11 +8,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tenant's publish rates, for messages and for bytes. It decides how many tokens a producer may reserve in advance,
- * and when a publish without reserved tokens is refused.
+ * One tenant's two publish rate limits, for messages and for bytes; each is null if unlimited. The {@link Gate} uses it
+ * to decide how many tokens a producer may reserve in advance, and whether a publish without reserved tokens is
+ * refused.
  *
- * <p>A publish may leave a debt of at most one second of the rate. While the debt is below that, a single message may
- * exceed it, and so may an atomic publish that would never fit. Safe for any thread.
+ * <p>Such a publish may take a bucket's level below 0. The missing tokens are the <em>debt</em>, and a publish is
+ * refused if the debt would exceed one second of the rate. There are two exceptions, as long as the debt is still below
+ * that limit: a single message, and an atomic batch that is too large even for a full bucket. Safe for any thread.
  */
 record PublishRates(
         String tenant, @Nullable Rated messages, @Nullable Rated bytes) {
@@ -44,7 +46,7 @@ record PublishRates(
     }
 
     /** Returns null if both buckets have a token. Otherwise returns the wait for the limit that takes longest. */
-    Verdict.@Nullable Paced debt() {
+    Verdict.@Nullable Paced waitForToken() {
         long messageWaitNs = messages == null ? 0 : messages.bucket.waitNs(1);
         long byteWaitNs = bytes == null ? 0 : bytes.bucket.waitNs(1);
         Rated slower = messageWaitNs >= byteWaitNs ? messages : bytes;
@@ -54,7 +56,7 @@ record PublishRates(
                 : new Verdict.Paced(slower.limit, waitNs, slower.bucket.available(), slower.rate.perSecond());
     }
 
-    /** Whether half of the permitted debt is used. */
+    /** Returns whether either bucket's debt exceeds half a second of its rate, which is half of the permitted debt. */
     boolean isHalfOwed() {
         return isHalfOwed(messages) || isHalfOwed(bytes);
     }
@@ -81,7 +83,14 @@ record PublishRates(
         }
     }
 
-    /** See {@link io.sluice.tenantmanager.api.Admission.TenantGate#publishShare}. */
+    /**
+     * Returns how many messages one producer may reserve tokens for: an even part of the rate, or a quarter of the
+     * spare tokens if that is more. The result is at least 1.
+     *
+     * @param bytesEach the expected size of a message
+     * @param othersWaiting the number of other producers that wait for tokens
+     * @param plenty returns a bucket's spare tokens
+     */
     int share(long bytesEach, int othersWaiting, ToLongFunction<TokenBucket> plenty) {
         long byMessages = messages == null ? Integer.MAX_VALUE : share(messages, 1, othersWaiting, plenty);
         long byBytes = bytes == null ? Integer.MAX_VALUE : share(bytes, Math.max(1, bytesEach), othersWaiting, plenty);
@@ -96,7 +105,7 @@ record PublishRates(
     }
 
     /** Returns the refusal of a publish that would leave too much debt, or null. Takes no tokens. */
-    Verdict.@Nullable Refused tooDeep(int count, long byteCount, boolean atomic) {
+    Verdict.@Nullable Refused refusalForDebt(int count, long byteCount, boolean atomic) {
         boolean asOne = count == 1 || (atomic && (neverFits(messages, count) || neverFits(bytes, byteCount)));
         long messageWaitNs = messages == null ? 0 : waitNs(messages, count, asOne);
         long byteWaitNs = bytes == null ? 0 : waitNs(bytes, byteCount, asOne);
@@ -129,7 +138,8 @@ record PublishRates(
     }
 
     /**
-     * Returns the nanoseconds until the publish fits. If it can never fit, returns the time until the bucket is full.
+     * Returns the nanoseconds until the publish would stay within the permitted debt. If it never would, returns the
+     * time until the bucket is full.
      */
     private static long waitNs(Rated rated, long tokens, boolean asOne) {
         long perSecond = rated.rate.perSecond();

@@ -10,14 +10,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Counts what one tenant uses of its quotas, and refuses what would exceed them.
+ * Counts one tenant's connections, stored bytes and unacked messages, and refuses what would exceed their quotas. Each
+ * {@link Gate} has one.
  *
- * <p>This node's connections and unacked messages are counted exactly. Those of other nodes, and the storage,
- * are added as last reported, about once a second. So a quota can be exceeded by what happens between two reports. Safe
- * for any thread.
+ * <p>This node's connections and unacked messages are counted exactly. Those of other nodes, and the stored bytes, are
+ * added as last reported, about once a second. So a quota can be exceeded by what happens between two reports.
+ *
+ * <p>Unacked messages have two counts. Gateways count the messages that they have sent to consumers and that are not
+ * settled; these are called <em>reserved</em>. Shards report the messages that they have checked out. Safe for any
+ * thread.
  */
 final class Quotas {
-    /** A report of the shards includes the messages that were sent at least this long ago. */
+    /** The shards' last reports are assumed to include every message that was sent at least this long ago. */
     private static final long REPORT_AGE_NS = 3_000_000_000L;
 
     /** The remedy is short, because adapters put the whole refusal into an event of at most 300 characters. */
@@ -37,7 +41,10 @@ final class Quotas {
     private SentMark mark;
     private volatile ReportedUsage reported = ReportedUsage.NONE;
 
-    /** The count of sent messages at a time, and at least {@link #REPORT_AGE_NS} before that. */
+    /**
+     * The value of {@link #sent} at a time, and its value at the previous mark, which is at least
+     * {@link #REPORT_AGE_NS} older.
+     */
     private record SentMark(long atNs, long count, long earlierCount) {}
 
     Quotas(String tenant, GateMeters meters, EffectiveRules rules, LongSupplier nowNs) {
@@ -115,14 +122,15 @@ final class Quotas {
             return refuse("storageBytes", max, stored, STORAGE_REMEDY);
         }
         rules.observe(LimitName.MESSAGE_BYTES, largestBytes);
-        // Without a largest message, the caller only checks for capacity and stores nothing.
+        // A largestBytes of 0 means that the caller only checks for capacity, and stores nothing.
         rules.observe(LimitName.STORAGE_BYTES, bytes > 0 && largestBytes > 0 ? stored + bytes : 0);
         return Verdict.ADMITTED;
     }
 
     /**
-     * Returns whether tombstones fit into the quota plus a quarter. The margin is limited, because tombstones free
-     * storage only later, and free none if their message keys are new.
+     * Returns whether tombstones (messages that delete a message key) fit into the storage quota plus a quarter. The
+     * margin lets a full tenant delete data. It is limited, because tombstones free storage only later, and free none
+     * if their message keys are new.
      */
     boolean hasRoomForTombstones(Limits limits, long bytes) {
         long max = limits.storageBytes();
@@ -140,6 +148,10 @@ final class Quotas {
                 : Verdict.ADMITTED;
     }
 
+    /**
+     * Counts up to {@code count} messages as sent, as far as they fit below {@code max}, but at least {@code minCount}.
+     * Returns their number.
+     */
     synchronized int takeUnacked(int count, int minCount, long max) {
         long used = reservedUnacked();
         int granted = used + count <= max ? count : (int) Math.max(minCount, Math.min(count, max - inFlight()));

@@ -3,7 +3,16 @@ package io.sluice.tenantmanager.admission;
 import io.sluice.queuegroups.api.TenantCounts;
 import java.util.Map;
 
-/** A tenant's usage as shards and other nodes last reported it: what this node does not count itself. */
+/**
+ * The part of a tenant's usage that this node cannot count itself, summed from the last reports of shards and other
+ * nodes.
+ *
+ * @param storageBytes the bytes that the shards store
+ * @param unackedMessages the messages that the shards have checked out
+ * @param connectionsElsewhere the connections to other nodes
+ * @param reservedElsewhere the messages that other nodes have sent to consumers, and that are not settled
+ * @param counts the numbers of subscriptions, temporary queues, exchanges and bindings, by shard
+ */
 record ReportedUsage(
         long storageBytes,
         long unackedMessages,

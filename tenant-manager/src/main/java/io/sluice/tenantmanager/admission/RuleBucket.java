@@ -8,11 +8,16 @@ import io.sluice.tenantmanager.spi.TokenSource.TokenBucket;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Implements a {@link RuleGate} with a bucket from the same source as the tenant's own rates. Safe for any thread. */
+/**
+ * The token bucket of one limit rule that is a rate, such as a publish rate for one queue or API key. An enforced rule
+ * throttles or refuses when the bucket is empty. An <em>observed</em> rule never does, and only reports the excess
+ * through its {@link RuleReport}. Safe for any thread.
+ */
 final class RuleBucket implements RuleGate {
     private static final int STEPS_PER_SECOND = 20;
     /**
-     * One step takes the spare tokens divided by this number, because other event loops and nodes see the same tokens.
+     * A caller may take the spare tokens divided by this number at a time. It gets only a part, because other event
+     * loops and nodes see the same spare tokens.
      */
     private static final int PART_OF_SPARE = 4;
 
@@ -74,7 +79,7 @@ final class RuleBucket implements RuleGate {
     }
 
     private long reported(long waitNs, long tokens) {
-        // A short wait for a lease does not mean that the limit is reached.
+        // A caller may also wait just for tokens to arrive from Hazelcast. The limit is not reached then.
         if (waitNs > 0 && bucket.available() < tokens) {
             report.exceeded(1, bucket.waitedForGrid());
         }
@@ -83,7 +88,7 @@ final class RuleBucket implements RuleGate {
 
     @Override
     public void take(long tokens) {
-        // Nobody waits for the debt of an observed rate, so it would grow without end.
+        // An observed rate throttles nobody, so the bucket's level would fall without end if it could go below 0.
         long taken = rule.observe() ? Math.min(tokens, Math.max(0, bucket.available())) : tokens;
         bucket.take(taken);
         if (taken < tokens) {

@@ -9,7 +9,10 @@ import io.sluice.tenantmanager.api.ScopedLimit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Reports that one limit rule is exceeded: in a metric, and at most once a second as an event. Safe for any thread. */
+/**
+ * Reports that a tenant has exceeded one of its limit rules, such as a rate for one queue. Each excess is counted in a
+ * metric, and at most once a second it is also recorded as an event for operators. Safe for any thread.
+ */
 final class RuleReport {
     private static final long SECOND_NS = 1_000_000_000L;
 
@@ -18,7 +21,7 @@ final class RuleReport {
     private final Counter counter;
     private final AtomicLong lastEventNs;
 
-    /** Where the reports of a tenant go. */
+    /** The metrics and the event list to which one tenant's reports go. */
     record Sink(String tenant, TenantMeters meters, Events events, LongSupplier nowNs) {}
 
     RuleReport(ScopedLimit rule, Sink sink) {

@@ -3,9 +3,12 @@ package io.sluice.tenantmanager.admission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant's usage of its limits in the whole cluster, from this node's counts and the last reports of shards and other
- * nodes. Each {@code …Left} is the tokens in a rate's bucket: null if the rate is unlimited, and negative while there
- * is a debt.
+ * How much of its limits a tenant uses in the whole cluster, as the admin API shows it. The values come from this
+ * node's counts and the last reports of shards and other nodes. Each {@code …Left} is the tokens in a rate's bucket:
+ * null if the rate is unlimited, and negative if more tokens were taken than the bucket had.
+ *
+ * @param unackedMessages the messages that the shards have checked out
+ * @param reservedUnacked the messages that gateways have sent to consumers, and that are not settled
  */
 public record Usage(
         long connections,

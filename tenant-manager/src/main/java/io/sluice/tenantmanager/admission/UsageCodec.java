@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the usage reports that nodes exchange. All numbers are big-endian.
+ * Encodes and decodes the usage reports that nodes send each other through the {@link UsageExchange}. All numbers are
+ * big-endian.
  *
  * <p>A report begins with {@code u8 version, u8 kind}. A shard's report continues with {@code u32 shard, u32 count},
  * and a node's with {@code u16 length, name, u32 count}. Each tenant then has a {@code u64 id} and two {@code u64}
- * values. If any tenant of a shard has {@link TenantCounts}, the counts of all tenants follow; releases before format
- * version 4 ignore them.
+ * values: stored bytes and unacked messages for a shard, connections and unacked messages for a node. If any tenant of
+ * a shard has {@link TenantCounts}, the counts of all tenants follow; releases that do not support format version 4
+ * ignore them.
  */
 final class UsageCodec {
     static final byte VERSION = 1;

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges usage reports between nodes, so that quotas apply to the usage in the whole cluster.
+ * Exchanges usage reports between nodes over the event bus, so that quotas apply to the usage in the whole cluster.
  *
- * <p>Once a second, each node sends its gateway's counts and the usage of the shards that it leads. The next report
- * replaces a lost one. A node sends no gateway counts while all of them are 0. Safe for any thread.
+ * <p>Once a second, each node sends the connections and unacked messages of its gateway. It stops after it has reported
+ * that all of them are 0. It also forwards the report of each shard that it leads, if that has changed or was last sent
+ * five seconds ago. A lost report is not retransmitted; the next one replaces it. Safe for any thread.
  */
 public final class UsageExchange implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsageExchange.class);
@@ -39,7 +40,12 @@ public final class UsageExchange implements AutoCloseable {
 
     private record Sent(ShardUsage usage, long atNs) {}
 
-    /** @param self this node's id @param nodes ids of all nodes, this one among them */
+    /**
+     * Starts sending and receiving reports.
+     *
+     * @param self this node's id
+     * @param nodes ids of all nodes, this one among them
+     */
     public UsageExchange(
             Vertx vertx, String self, Supplier<List<String>> nodes, AdmissionControl admission, LongSupplier clockNs) {
         this.vertx = vertx;

@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The last report of each shard and of each other node.
+ * Stores the last usage report of each shard and of each other node, and sums them by tenant for
+ * {@link AdmissionControl}.
  *
- * <p>A shard's last report counts however old it is: while the shard has no leader, nothing changes in it. A node's
- * report expires, since the clients of a dead node connect elsewhere. Methods that change the reports return the ids of
- * the tenants whose usage may have changed. Safe for any thread.
+ * <p>A shard's last report counts however old it is: a shard without a leader sends no reports, but its usage cannot
+ * change either. A node's report expires, since the clients of a dead node connect elsewhere. Methods that change the
+ * reports return the ids of the tenants whose usage may have changed. Safe for any thread.
  */
 final class UsageReports {
     /** A node's report expires once three further reports are missing. */

@@ -27,10 +27,16 @@ import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Verifies client certificates against the certificate authorities of one tenant. It makes no network calls. Immutable.
+ * Verifies the certificate of a client that logs in by mutual TLS, against the certificate authorities that one tenant
+ * trusts. The result is the certificate's <em>claims</em>: the parts of its subject, its serial number and its
+ * alternative names, which the tenant's login rules then match. It makes no network calls, and so checks no revocation
+ * lists. Immutable.
  */
 public record CertificateCheck(List<X509Certificate> authorities) {
-    /** The refusal of an untrusted certificate. An unknown tenant gets the same text, so that it reveals nothing. */
+    /**
+     * The refusal of an untrusted certificate. A login to an unknown tenant gets the same text, so that it does not
+     * reveal which tenants exist.
+     */
     public static final String UNTRUSTED = "the certificate is not from an authority that the tenant trusts";
 
     private static final int MAX_IN_CHAIN = 4;
@@ -68,7 +74,8 @@ public record CertificateCheck(List<X509Certificate> authorities) {
     }
 
     /**
-     * Returns the organisation in a certificate's subject, or empty. It names the tenant of a client that gives none.
+     * Returns the organisation (O) in a certificate's subject, or an empty string. It is used as the tenant's name if
+     * the client gives none.
      */
     public static String organisation(X509Certificate certificate) {
         return subject(certificate).getOrDefault("o", List.of("")).get(0);
@@ -114,7 +121,11 @@ public record CertificateCheck(List<X509Certificate> authorities) {
         }
     }
 
-    /** Returns when the last listed certificate of this authority expires, or 0 if none is listed. */
+    /**
+     * Returns when the last of the tenant's certificates for this authority expires, or 0 if the tenant lists none.
+     *
+     * @param signer the {@link SignedClaims#signer} of claims that {@link #verify} has returned
+     */
     public long trustEndsMs(Object signer) {
         return authorities.stream()
                 .filter(each -> Authority.of(each).equals(signer))
@@ -136,8 +147,8 @@ public record CertificateCheck(List<X509Certificate> authorities) {
     }
 
     /**
-     * Returns whether the certificate is that of a trusted authority. It may be an older one, because clients keep
-     * sending the certificate that an authority had before its renewal.
+     * Returns whether the certificate is that of a trusted authority. It need not be the listed certificate: after an
+     * authority's renewal, clients keep sending its old certificate in their chains.
      */
     private boolean endsPath(X509Certificate issuer, long nowMs) {
         return authorities.contains(issuer) || trustEndsMs(Authority.of(issuer)) > nowMs;

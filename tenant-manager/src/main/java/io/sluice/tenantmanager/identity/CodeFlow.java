@@ -17,10 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Signs a person in to the console by OpenID Connect's authorization code flow with PKCE.
+ * Signs a person in to the web console by OpenID Connect's authorization code flow with PKCE. {@code SignInRoutes}
+ * calls {@link #start} to send the browser to the identity provider, and {@link #redeem} when the browser returns with
+ * a code.
  *
- * <p>The browser stores the state and the verifier, so any node can finish a sign-in that another node began. Safe for
- * any thread.
+ * <p>The browser stores the flow's {@code state} value and the PKCE verifier, so any node can finish a sign-in that
+ * another node began. Safe for any thread.
  */
 public final class CodeFlow {
     private final ProviderCalls calls;
@@ -72,7 +74,7 @@ public final class CodeFlow {
     public CompletableFuture<String> redeem(SignInProvider provider, String redirect, String code, String verifier) {
         Map<String, String> grant = Map.of(
                 "grant_type", "authorization_code", "redirect_uri", redirect, "code", code, "code_verifier", verifier);
-        return calls.inLane("sign-in", () -> {
+        return calls.runInPool("sign-in", () -> {
             JsonObject issued = requestTokens(provider, grant);
             if (!(issued.getValue("id_token") instanceof String token)) {
                 throw new LoginRefused("the provider's response has no ID token (id_token):"
@@ -129,8 +131,8 @@ public final class CodeFlow {
     }
 
     /**
-     * Verifies the ID token. If its signing key is unknown, this waits for a fetch, because a code can be redeemed only
-     * once.
+     * Verifies the ID token. If its signing key is not cached, this fetches the issuer's keys and blocks. It cannot ask
+     * the browser to retry, because an authorization code can be redeemed only once.
      */
     private SignedClaims verify(String token, SignInProvider provider) throws IOException, LoginRefused {
         try {

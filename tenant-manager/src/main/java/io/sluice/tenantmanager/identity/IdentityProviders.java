@@ -16,8 +16,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry class for verifying JWTs and client certificates on one node. It caches the keys of the issuers and the
- * parsed certificate authorities that the control state names. Safe for any thread.
+ * The entry class for logins with external identities on one node. It gives access to the checks for JWTs
+ * ({@link TokenCheck}) and client certificates ({@link CertificateCheck}), and to the console's sign-in
+ * ({@link CodeFlow}). It caches the public keys of the configured JWT issuers, and each tenant's parsed certificate
+ * authorities.
+ *
+ * <p>The <em>sign-in provider</em> is the cluster's one OpenID Connect provider for people. A tenant's applications use
+ * the issuer or the authorities that their tenant has configured. Safe for any thread.
  */
 public final class IdentityProviders implements AutoCloseable {
     private static final long MAINTAIN_MS = 5_000;
@@ -41,7 +46,9 @@ public final class IdentityProviders implements AutoCloseable {
         this.signIns = new SealedSignIns(keys, tokens);
     }
 
-    /** @param authoritiesFile see {@link ProviderTrust} */
+    /**
+     * Sets the PEM file with further certificate authorities for HTTPS calls to providers; see {@link ProviderTrust}.
+     */
     public void trust(String authoritiesFile) {
         calls.trust(authoritiesFile);
     }
@@ -62,7 +69,7 @@ public final class IdentityProviders implements AutoCloseable {
         return state.identities().providers().signIn();
     }
 
-    /** Verifies a token of the sign-in provider, and returns its person. */
+    /** Verifies a token of the sign-in provider, and returns the person that it identifies. */
     public SignedInPerson person(String token) throws LoginRefused {
         SignInProvider provider = signIn();
         if (provider == null) {
@@ -73,7 +80,8 @@ public final class IdentityProviders implements AutoCloseable {
     }
 
     /**
-     * Returns the check for a tenant's authorities. It trusts nothing if the tenant has none that this JVM can parse.
+     * Returns the check for a tenant's certificate authorities. The check accepts no certificate if the tenant has no
+     * authorities, or if this JVM cannot parse them.
      */
     public CertificateCheck certificates(ClientTrust trust) {
         return byPem.computeIfAbsent(Objects.requireNonNullElse(trust.ca(), ""), pem -> {

@@ -17,10 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches the public keys of all JWT issuers. It fetches them in advance, so that no login waits for a provider.
+ * Caches the public keys of all JWT issuers for {@link TokenCheck}. It fetches them in the background, at first and
+ * then every five minutes. A login that needs a missing key does not wait for the fetch, but gets a refusal that the
+ * client may retry.
  *
- * <p><em>Invariants:</em> keys stay cached while their provider fails, and are evicted when its origin is no longer
- * listed. Safe for any thread; only {@link #fetchNow} blocks.
+ * <p><em>Invariants:</em> keys stay cached while their provider fails. They are evicted when an admin removes the
+ * provider's origin ({@code scheme://host:port}) from the list of those that nodes may call. Safe for any thread; only
+ * {@link #fetchNow} blocks.
  */
 public final class IssuerCache {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerCache.class);
@@ -60,11 +63,11 @@ public final class IssuerCache {
     }
 
     /**
-     * Handles a token with an unknown key id, and fetches the keys again if that is due. Returns whether a fetch may
-     * still find the key.
+     * Fetches the keys again for a token with an unknown key id, at most once in {@link #PAUSE_MS}. Returns whether a
+     * fetch may still find the key, so that the client should retry.
      */
-    boolean asksAgain(TokenIssuer issuer, String keyId) {
-        return issuer.jwks() == null && entry(issuer).asksAgain(keyId.hashCode());
+    boolean refetchForKey(TokenIssuer issuer, String keyId) {
+        return issuer.jwks() == null && entry(issuer).refetchForKey(keyId.hashCode());
     }
 
     /** Returns the retryable refusal for a login that needs keys which this node has not fetched. */
@@ -99,7 +102,7 @@ public final class IssuerCache {
     private CompletableFuture<IssuerKeys> load(TokenIssuer issuer, ProviderCalls through) {
         String url = IssuerKeys.firstUrl(issuer);
         if (issuer.jwks() == null && through.allows(url)) {
-            return calls.inLane(ProviderCalls.originOf(url), () -> IssuerKeys.load(issuer, through));
+            return calls.runInPool(ProviderCalls.originOf(url), () -> IssuerKeys.load(issuer, through));
         }
         try {
             return issuer.jwks() == null
@@ -127,7 +130,7 @@ public final class IssuerCache {
         private long fetchCount;
         /** Why the last fetch failed. */
         private volatile @Nullable String problem;
-        /** By the hash of an unknown key's id, how many fetches had begun when it was first shown. */
+        /** For the hash of each unknown key id, how many fetches had begun when a token first had that id. */
         private final Map<Integer, Long> unknown = new HashMap<>();
 
         Entry(TokenIssuer issuer) {
@@ -149,7 +152,7 @@ public final class IssuerCache {
             }
         }
 
-        synchronized boolean asksAgain(int key) {
+        synchronized boolean refetchForKey(int key) {
             if (unknown.size() >= MAX_UNKNOWN_KEYS) {
                 unknown.clear();
             }

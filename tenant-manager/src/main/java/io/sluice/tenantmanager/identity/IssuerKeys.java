@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The public keys of one issuer, and what its discovery document says. Immutable.
+ * The public keys of one JWT issuer, and the endpoints from its OpenID Connect discovery document. {@link IssuerCache}
+ * caches one for each issuer. Immutable.
  *
  * @param urls the addresses that were called to fetch them
  */
 public record IssuerKeys(KeySet keys, List<String> urls, Discovered discovered) {
 
     /**
-     * What the code flow needs. An address is empty if the document has none.
+     * The endpoints that the console's sign-in ({@link CodeFlow}) needs. An address is empty if the document has none.
      *
      * @param secretInForm whether the token endpoint takes a client secret in the form, but not by HTTP Basic
      */

@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a JWKS that verify tokens, and those that were skipped (RFC 7517, section 5). Immutable. */
+/**
+ * A JWT issuer's parsed JSON Web Key Set (JWKS; RFC 7517, section 5). It separates the public keys that can verify
+ * tokens from those that are skipped, such as encryption keys and RSA keys that are too short. The reason for each
+ * skipped key appears in errors and warnings. Immutable.
+ */
 public record KeySet(List<JWK> usable, List<Skipped> skipped) {
     private static final int MAX_KEYS = 32;
     private static final int MAX_KEYS_TRIED = 2;
@@ -103,8 +107,8 @@ public record KeySet(List<JWK> usable, List<Skipped> skipped) {
     }
 
     /**
-     * Returns whether an RSA key's size is allowed. Signatures are verified on event loops, so a tenant must not choose
-     * a slow key.
+     * Returns whether an RSA key's size is allowed. There is a maximum because signatures are verified on event loops,
+     * where one tenant's slow key would delay other tenants.
      */
     static boolean isUsable(BigInteger modulus, BigInteger exponent) {
         return modulus.bitLength() >= MIN_RSA_BITS
@@ -116,7 +120,7 @@ public record KeySet(List<JWK> usable, List<Skipped> skipped) {
         return JWSAlgorithm.Family.RSA.contains(algorithm) || CURVES.containsKey(algorithm);
     }
 
-    /** The keys that may have signed a token with this header. */
+    /** Returns the keys that may have signed a token with this header, at most {@link #MAX_KEYS_TRIED}. */
     List<JWK> candidates(JWSHeader header) {
         JWSAlgorithm algorithm = header.getAlgorithm();
         return usable.stream()

@@ -22,8 +22,8 @@ public final class LoginRefused extends Exception {
     }
 
     /**
-     * Returns the refusal of a token from an untrusted issuer. An unknown tenant gets the same one, so that it reveals
-     * nothing.
+     * Returns the refusal of a token from an untrusted issuer. A login to an unknown tenant gets the same one, so that
+     * it does not reveal which tenants exist.
      */
     public static LoginRefused untrustedToken() {
         return untrustedToken("check tenant, issuer and keys");
@@ -49,8 +49,9 @@ public final class LoginRefused extends Exception {
     }
 
     /**
-     * Combines this refusal by the tenant's issuer with the sign-in provider's refusal of the same token, and prefers
-     * the more specific one.
+     * Returns the refusal to send when a token has failed two checks: this refusal is from the check against the
+     * tenant's own issuer, and {@code asPerson} from the check against the cluster's sign-in provider. The more
+     * specific one is preferred; if both are specific, their texts are joined.
      */
     public LoginRefused or(LoginRefused asPerson) {
         if (asPerson.untrustedToken) {

@@ -27,19 +27,20 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Makes all HTTP requests of a node to identity providers.
+ * Makes all HTTP requests of a node to identity providers: for discovery documents, public keys, tokens and UserInfo.
  *
- * <p><em>Invariants:</em> only origins that an admin has listed are called, and no redirect is followed. Safe for any
- * thread.
+ * <p>A tenant can configure its issuer's URL, and must not be able to make a node call arbitrary addresses. So only
+ * <em>origins</em> ({@code scheme://host:port}) that an admin has listed are called, and no redirect is followed. Safe
+ * for any thread.
  */
 public final class ProviderCalls implements AutoCloseable {
     private static final int TIMEOUT_MS = 5_000;
     private static final int MAX_BYTES = 64 * 1024;
-    private static final int THREADS_PER_LANE = 2;
+    private static final int THREADS_PER_POOL = 2;
     private static final int MAX_WAITING = 256;
 
     private final Supplier<List<String>> origins;
-    private final Map<String, ExecutorService> lanes = new ConcurrentHashMap<>();
+    private final Map<String, ExecutorService> pools = new ConcurrentHashMap<>();
 
     private volatile ProviderTrust trust = new ProviderTrust("");
 
@@ -86,13 +87,13 @@ public final class ProviderCalls implements AutoCloseable {
     }
 
     /**
-     * Runs a blocking task in the named thread pool, or lane. Each provider has its own lane, so one that hangs delays
-     * no other.
+     * Runs a blocking task in the thread pool with this name. Fetches of keys use one pool for each origin, so that a
+     * provider that hangs delays no other. Sign-ins have a pool of their own.
      */
-    <T> CompletableFuture<T> inLane(String lane, Callable<T> task) {
+    <T> CompletableFuture<T> runInPool(String pool, Callable<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
-            lanes.computeIfAbsent(lane, first -> newLane()).execute(() -> {
+            pools.computeIfAbsent(pool, first -> newPool()).execute(() -> {
                 try {
                     result.complete(task.call());
                 } catch (Exception e) {
@@ -105,16 +106,16 @@ public final class ProviderCalls implements AutoCloseable {
         return result;
     }
 
-    private static ExecutorService newLane() {
-        ThreadPoolExecutor lane = new ThreadPoolExecutor(
-                THREADS_PER_LANE,
-                THREADS_PER_LANE,
+    private static ExecutorService newPool() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                THREADS_PER_POOL,
+                THREADS_PER_POOL,
                 10,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(MAX_WAITING),
                 task -> new Thread(task, "identity-provider"));
-        lane.allowCoreThreadTimeOut(true);
-        return lane;
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Sends a GET request, and returns the JSON of the response. Blocks. */
@@ -185,8 +186,8 @@ public final class ProviderCalls implements AutoCloseable {
     }
 
     /**
-     * Reads a response. Only an error of the token endpoint reveals its body, because a tenant may have chosen any
-     * other URL.
+     * Reads a response. The body of an error is quoted in the exception only for the token endpoint. A tenant may have
+     * chosen any other URL, and must not get to read its responses.
      */
     private static JsonObject answer(HttpURLConnection http, boolean ofTokens) throws IOException {
         int status = http.getResponseCode();
@@ -221,6 +222,6 @@ public final class ProviderCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        lanes.values().forEach(ExecutorService::shutdownNow);
+        pools.values().forEach(ExecutorService::shutdownNow);
     }
 }

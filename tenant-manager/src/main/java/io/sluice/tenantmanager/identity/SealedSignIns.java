@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Combines an ID token and claims from the provider's UserInfo endpoint into one token, encrypted with the cluster's
- * secret. Nodes therefore need no server-side sessions for providers that omit the groups from the ID token. Safe for
- * any thread.
+ * Creates and verifies <em>sealed</em> tokens, which the console gets when an identity provider omits the person's
+ * groups or {@code email_verified} from the ID token. {@link CodeFlow} then fetches those claims from the provider's
+ * UserInfo endpoint. A sealed token contains the ID token and those claims, encrypted with the cluster's secret. So
+ * every node can verify it without a server-side session. Safe for any thread.
  */
 final class SealedSignIns {
-    /** Has the shape that {@code Credential.Key.isToken} looks for. */
+    /**
+     * Makes a sealed token look like a JWT to {@code Credential.Key.isToken}, so that it is not taken for an API key.
+     */
     private static final String PREFIX = "extended.1.";
 
     private static final String PURPOSE = "sign-in";
@@ -38,7 +41,10 @@ final class SealedSignIns {
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(keys.seal(PURPOSE, 0, plain));
     }
 
-    /** As {@link TokenCheck#verify}, for sealed and plain tokens. The ID token's own claims prevail. */
+    /**
+     * Verifies a sealed token or a plain JWT, as {@link TokenCheck#verify} does. A claim of the ID token overrides the
+     * same claim from UserInfo.
+     */
     SignedClaims verify(String token, TokenIssuer issuer) throws LoginRefused {
         if (!isSealed(token)) {
             return tokens.verify(token, issuer);

@@ -12,7 +12,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The claims of a JWT or a certificate whose signature has been verified. Immutable.
+ * The claims of a JWT or a client certificate whose signature has been verified. A <em>claim</em> is a name with a list
+ * of values, such as {@code sub} of a JWT or {@code cn} of a certificate; login rules match claims to grant
+ * permissions. Expiry, revocation and audience are not checked yet: callers use the {@code require…} methods for that.
+ * Immutable.
  *
  * @param signer the issuer's key or the certificate authority that signed them
  */
@@ -75,8 +78,9 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
     }
 
     /**
-     * Returns the first verified value of these claims, sanitized for logs. Permissions use the name, so different
-     * values give different names.
+     * Returns the client's name: the first verified value of these claims. A value that is too long or has control
+     * characters is shortened and gets a hash appended, because permissions use the name, so different values must give
+     * different names.
      */
     public String name(String... preferred) {
         // A name that begins with $ matches no permission for one device's MQTT topics.
@@ -90,8 +94,8 @@ public record SignedClaims(Map<String, List<String>> claims, long expiresMs, Obj
     }
 
     /**
-     * Normalizes a revocation. Tools print a serial number in either case, with colons or with leading zeros, and all
-     * of these must match.
+     * Normalizes a revoked claim of the form {@code CLAIM=VALUE}. Only a certificate's serial number is changed: tools
+     * print it in upper or lower case, with colons or with leading zeros, and all of these must match.
      */
     public static String revocation(String claim) {
         String digits =

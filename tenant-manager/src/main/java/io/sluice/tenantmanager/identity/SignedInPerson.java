@@ -9,9 +9,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A person with a valid token of the sign-in provider, and the grants of their user groups. Immutable. */
+/**
+ * A person with a valid token of the cluster's OpenID Connect provider, and what that person may do. A <em>grant</em>
+ * gives the members of one of the provider's user groups either an operator role, or permissions in one tenant.
+ * Immutable.
+ *
+ * @param grants the grants of the person's user groups
+ */
 public record SignedInPerson(String name, List<SignInProvider.Grant> grants, SignedClaims signed) {
 
+    /**
+     * Checks the token's audience, expiry and revocation, and finds the person's grants.
+     *
+     * @throws LoginRefused if a check fails, or the person has no grant
+     */
     public static SignedInPerson of(SignedClaims signed, SignInProvider provider, long nowMs) throws LoginRefused {
         signed.requireAudience(Stream.concat(Stream.of(provider.clientId()), Stream.ofNullable(provider.audience()))
                 .toList());
@@ -39,7 +50,10 @@ public record SignedInPerson(String name, List<SignInProvider.Grant> grants, Sig
                         : ": have the provider send it, or have an admin check signIn.scope and signIn.groupsClaim");
     }
 
-    /** Beyond 200 groups, Entra ID sends a reference in their place. */
+    /**
+     * Returns whether the provider has left out the groups because there are too many. Entra ID does so beyond 200
+     * groups.
+     */
     static boolean hasTooManyGroups(SignedClaims signed, String claim) {
         return signed.claims().containsKey("_claim_names." + claim)
                 || signed.claims().containsKey("has" + claim);

@@ -19,13 +19,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies JWTs with the issuers' keys that this node has cached. Safe for any thread; never blocks. */
+/**
+ * Verifies the JWTs with which clients and people log in. It uses only the public keys in the {@link IssuerCache}; if a
+ * key is not cached yet, the refusal asks the client to retry. Safe for any thread; never blocks.
+ */
 public final class TokenCheck {
 
     private static final long CLOCK_SKEW_MS = 60_000;
     /** A token of this length still fits into a request's headers after HTTP Basic has encoded it in base64 again. */
     private static final int MAX_TOKEN_CHARS = 24 * 1024;
-    /** No rule can name a longer claim. */
+    /** Claims with longer names are dropped, because no login rule can name them. */
     private static final int MAX_CLAIM_NAME_CHARS = 256;
 
     private static final int MAX_REMEMBERED = 512;
@@ -76,7 +79,10 @@ public final class TokenCheck {
         }
     }
 
-    /** Whether the key that signed these claims is still one of this issuer. */
+    /**
+     * Returns whether claims that were verified earlier are from this issuer, and the issuer still publishes the key
+     * that signed them.
+     */
     public boolean vouchesFor(SignedClaims signed, TokenIssuer issuer) {
         IssuerKeys known = issuers.keys(issuer);
         return known != null
@@ -115,7 +121,7 @@ public final class TokenCheck {
             }
         }
         // A fetch may have ended since the keys were read.
-        return issuers.asksAgain(issuer, id) || !known.equals(issuers.keys(issuer))
+        return issuers.refetchForKey(issuer, id) || !known.equals(issuers.keys(issuer))
                 ? issuers.unavailable(issuer)
                 : LoginRefused.untrustedToken(
                         "the issuer has no key '" + id + "' for " + header.getAlgorithm() + "; get a new token");
@@ -133,7 +139,10 @@ public final class TokenCheck {
                 flattened(claims.getClaims()), claims.getExpirationTime().getTime(), signer);
     }
 
-    /** The values of each claim as texts. The names of nested claims have dots. */
+    /**
+     * Returns the values of each claim as strings. A nested claim gets a name with dots, such as
+     * {@code realm_access.roles}.
+     */
     static Map<String, List<String>> flattened(Map<String, Object> claims) {
         Map<String, List<String>> texts = new HashMap<>();
         claims.forEach((name, value) -> flatten(name, value, 1, texts));

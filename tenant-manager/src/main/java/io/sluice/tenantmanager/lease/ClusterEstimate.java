@@ -3,11 +3,13 @@ package io.sluice.tenantmanager.lease;
 import io.sluice.tenantmanager.api.Limits;
 
 /**
- * Estimates the tokens in the cluster's bucket, assuming that no other node has used it since its last response. Not
- * thread-safe: the {@link LeasedBucket} guards it.
+ * Estimates the tokens in the <i>cluster's bucket</i>: the token bucket in Hazelcast that all nodes share for one rate
+ * limit. It adds the refill to the level in Hazelcast's last response, and assumes that no other node has taken tokens
+ * since. Not thread-safe: the {@link LeasedBucket} guards it.
  *
- * <p>The cluster's bucket has some <i>headroom</i> beyond the burst. A node pays for some tokens after it has granted
- * them, and a full bucket is not refilled meanwhile. Without headroom, the next burst would lack those tokens.
+ * <p>The cluster's bucket is somewhat larger than the burst; the difference is its <i>headroom</i>. A node grants some
+ * tokens first and takes them from the cluster's bucket later. If that bucket is full in between, it discards its
+ * refill. Without headroom, the next burst would be short by those tokens.
  */
 final class ClusterEstimate {
     private static final int HEADROOMS_PER_SECOND = 20;
@@ -35,17 +37,17 @@ final class ClusterEstimate {
 
     void configure(Limits.Rate rate, long nowNs) {
         perSecond = rate.perSecond();
-        level.grow((double) perSecond, (double) inGrid(rate).burst(), nowNs);
+        level.configure((double) perSecond, (double) inGrid(rate).burst(), nowNs);
     }
 
     /**
-     * Updates the estimate from a response. The response is rounded down, and was true at some moment during the call.
-     * So the estimate is kept, as the more exact value, if the response agrees with it.
+     * Updates the estimate from a response of Hazelcast. The response is rounded down, and was true at some moment
+     * during the call. So the estimate is kept, as the more exact value, if the response agrees with it.
      *
      * @param left the tokens that the response reports
      * @param expected the tokens that the call would have left at {@code sentNs}, by the estimate
      */
-    void learn(long left, double expected, long sentNs, long nowNs) {
+    void update(long left, double expected, long sentNs, long nowNs) {
         double refilled = (nowNs - sentNs) / NS_PER_S * perSecond;
         boolean agrees = expected < left + 1.0 && expected + refilled >= left;
         level.set(agrees ? expected + refilled : (double) left, nowNs);

@@ -15,12 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Stores the last {@link DemandReport} of each node, and computes from them this node's share of each rate. The shares
- * apply while some node is cut off from Hazelcast (docs/adr/0253).
+ * Divides each rate limit among the nodes while one of them is <i>cut off</i>, which means that it cannot use the
+ * shared token bucket in Hazelcast (docs/adr/0253). A node's <i>demand</i> is the fraction of a rate that its clients
+ * need. Once a second, in a <i>round</i>, the {@link DemandExchange} collects this node's demands and sends them to the
+ * others. This class stores the last {@link DemandReport} of each node, and computes from them this node's
+ * <i>share</i>: the fraction of the rate that its {@link LeasedBucket} may grant.
  *
  * <p><i>Invariants:</i> nodes that have the same reports compute shares that add up to 1. To ensure this, a node also
- * uses its own last report instead of its current demand. A node that does not report keeps an even share. Safe for any
- * thread.
+ * uses its own last report instead of its current demand. An even share is set aside for a node that does not report.
+ * Safe for any thread.
  */
 final class DemandBoard {
     /** A report lists at most this many buckets, those with the highest demand. The others count as idle. */
@@ -47,7 +50,7 @@ final class DemandBoard {
         this.roundNs = nowNs;
     }
 
-    /** Includes the bucket in each round, until its demand is low. */
+    /** Includes the bucket in this node's reports, until its demand is low. */
     void follow(LeasedBucket bucket) {
         used.add(bucket);
     }
@@ -114,8 +117,9 @@ final class DemandBoard {
     }
 
     /**
-     * Returns the first node's share of the pool. If the pool covers all demands, the surplus is divided evenly.
-     * Otherwise nodes with a small demand get all of it, and the others divide the rest evenly (max-min fairness).
+     * Returns the share of the node at index 0. The {@code parts} are the nodes' demands, and the {@code pool} is the
+     * fraction of the rate that they divide. If it suffices for all demands, the surplus is divided evenly. Otherwise
+     * nodes with a small demand get all of it, and the others divide the rest evenly (max-min fairness).
      */
     private static double fairShare(double[] parts, double pool) {
         double first = parts[0];

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Sends this node's {@link DemandReport} to the other nodes once a second, and receives theirs. It uses the event bus,
- * which works while Hazelcast is unavailable. A node before format version 6 drops the reports. Safe for any thread.
+ * Sends this node's {@link DemandReport} to the other nodes once a second, and passes theirs to the
+ * {@link DemandBoard}, which divides rate limits among the nodes while Hazelcast is unavailable. It uses the event bus,
+ * which keeps working then. A node whose release does not support format version 6 drops the reports. Safe for any
+ * thread.
  */
 public final class DemandExchange implements AutoCloseable {
     private static final String ADDRESS = "limits.demand@";
@@ -25,7 +27,7 @@ public final class DemandExchange implements AutoCloseable {
         this.consumer = vertx.eventBus()
                 .consumer(ADDRESS + self, message -> board.receive(DemandReport.of(message.body()), source.nowNs()));
         this.timer = vertx.setPeriodic(EVERY_MS, tick -> {
-            // An empty report is sent too. It says that this node does not need an even share.
+            // An empty report is sent too, because the others set aside an even share for a node that is silent.
             JsonObject report = board.report(self, source.nowNs()).toJson();
             nodes.get().stream()
                     .filter(node -> !node.equals(self))

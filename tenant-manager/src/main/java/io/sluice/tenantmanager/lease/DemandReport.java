@@ -5,9 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One node's report of its demand for each rate that its clients use heavily. Immutable.
+ * One node's report of its <i>demand</i> for each rate limit: the fraction of the rate that its clients need. It omits
+ * rates that they hardly use. The {@link DemandBoard} divides the rates among the nodes by these reports while
+ * Hazelcast is unavailable. Immutable.
  *
- * @param demands the demands, by the key of their bucket
+ * @param demands the demands, by the key of their bucket, which is {@code tenantId/limit}
  */
 record DemandReport(String node, Map<String, Demand> demands) {
     /** Demands are sent as whole thousandths, so that all nodes compute with the same values. */
@@ -17,7 +19,7 @@ record DemandReport(String node, Map<String, Demand> demands) {
      * The demand for one rate.
      *
      * @param part the fraction of the rate, up to 1
-     * @param cutOff whether the node grants its share without Hazelcast
+     * @param cutOff whether the node cannot use the bucket in Hazelcast, and so grants only its share of the rate
      */
     record Demand(String key, double part, boolean cutOff) {
         Demand {

@@ -10,31 +10,30 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's view of a token bucket that all nodes share in Hazelcast. It grants tokens from a local lease, so that no
- * request waits for the network.
+ * One node's view of a token bucket that all nodes share in Hazelcast (the <i>cluster's bucket</i>), for one rate
+ * limit. It takes a block of tokens in advance, the <i>lease</i>, so that most requests need no network call.
  *
- * <p>A token must be available in two places. The {@link NodeShare} counts only what this node grants, like the bucket
- * of a single node. The cluster's bucket counts what all nodes grant, and {@link ClusterEstimate} estimates it from its
- * last response.
+ * <p>A token must be available in two places: in the {@link NodeShare} (the <i>share</i>), which counts only what this
+ * node grants, and in the cluster's bucket, whose level {@link ClusterEstimate} estimates from the last response.
  *
- * <p>The <i>local balance</i> is the tokens that are leased and not spent. Below 0, it is tokens that are spent and not
- * yet paid for. When it runs low, the bucket <i>settles</i> in the background: it pays its debt, leases tokens for
- * about a tenth of a second, and updates the estimate. Every spent token is paid for in the end, so the rate applies to
- * the sum over all nodes. A small debt is paid only after {@link #SMALL_DEBT_NS}, and without a new lease. Otherwise
- * each message of a quiet tenant would cost several calls to Hazelcast.
+ * <p>The <i>local balance</i> is the leased tokens that are not granted yet. Below 0 it is a <i>debt</i>: tokens that
+ * were granted, but not yet taken from the cluster's bucket. When it runs low, the bucket <i>settles</i>: one
+ * background call to Hazelcast takes the debt and a lease of about a tenth of a second, and updates the estimate. So
+ * the rate applies to the sum over all nodes. A small debt is settled only after {@link #SMALL_DEBT_NS}, and without a
+ * new lease. Otherwise each message of a quiet tenant would cause several calls to Hazelcast.
  *
- * <p>A caller that refuses requests first calls {@link #inquire}. That leases the tokens at once, unless the outcome is
- * certain without Hazelcast.
+ * <p>A caller that would refuse a request, instead of throttling it, first calls {@link #inquire}. That leases the
+ * tokens at once, unless the outcome is certain without Hazelcast.
  *
  * <p>The bucket is <i>cut off</i> while Hazelcast fails, responds late or does not respond to most nodes, or while this
  * node is on the smaller side of a network split. Then only the share decides, and the {@link DemandBoard} sizes it.
- * The node still pays for what it grants meanwhile, but at most what its share lacks to be full, because older tokens
- * would have been refilled.
+ * The debt from that time is settled later, but only up to the tokens that the share lacks to be full, because the
+ * cluster's bucket would have been refilled for older ones.
  *
  * <p>Safe for any thread. It calls neither Hazelcast nor a waiting caller under its lock.
  */
 final class LeasedBucket implements TokenBucket {
-    /** The leases of all nodes together cover this many seconds of the rate. */
+    /** The leases of all nodes together amount to this many seconds of the rate. */
     private static final double LEASE_S = 0.1;
 
     private static final double NS_PER_S = 1e9;
@@ -154,7 +153,7 @@ final class LeasedBucket implements TokenBucket {
         boolean busy = nowNs - usedNs < IDLE_NS;
         usedNs = nowNs;
         reportDemand();
-        if (inquired && -localBalance > mayOwe(nowNs) / 2) {
+        if (inquired && -localBalance > maxDebt(nowNs) / 2) {
             // Settles before the next caller has to wait. It leases only if the bucket is busy, because a lease would
             // cost a quiet tenant two further calls.
             plan(nowNs, busy);
@@ -167,9 +166,7 @@ final class LeasedBucket implements TokenBucket {
         return pauseFor(0, nowNs);
     }
 
-    /**
-     * Returns tokens to the lease. Tokens beyond the size of a lease go back to the cluster's bucket, for other nodes.
-     */
+    /** Puts unused tokens back into the lease. Any beyond the size of a lease go back to the cluster's bucket. */
     @Override
     public synchronized void giveBack(long tokens) {
         share.add(tokens, now());
@@ -207,7 +204,7 @@ final class LeasedBucket implements TokenBucket {
         return recordWait(waitNs, nowNs);
     }
 
-    /** Returns the debt that this node may run up for throttled callers before Hazelcast responds. */
+    /** Returns the largest debt that this node may have for throttled callers before Hazelcast responds. */
     private double maxUnsettled(long nowNs) {
         double level = Math.min(cluster.level(nowNs), (double) rate.burst());
         return Math.max(Math.min(level, 1), level / (2.0 * source.sharers()));
@@ -223,7 +220,7 @@ final class LeasedBucket implements TokenBucket {
         inquired = true;
         // A full share admits a request that is larger, but no settlement leases more than the share has.
         max = Math.min(max, share.tokens(nowNs));
-        if (max - localBalance <= mayOwe(nowNs) || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
+        if (max - localBalance <= maxDebt(nowNs) || emptied && nowNs - answeredNs < pauseNs(nowNs)) {
             return null;
         }
         if (answer == null) {
@@ -236,10 +233,10 @@ final class LeasedBucket implements TokenBucket {
     }
 
     /**
-     * Returns the debt that this node may run up for callers that inquire. For a low rate it is one token, while the
-     * cluster's bucket is at least half full.
+     * Returns the largest debt that this node may have for callers that inquire. For a low rate it is one token, while
+     * the cluster's bucket is at least half full.
      */
-    private long mayOwe(long nowNs) {
+    private long maxDebt(long nowNs) {
         long lease = Math.max(leaseSize(), cluster.level(nowNs) >= rate.burst() / 2.0 ? 1 : 0);
         return Math.max(0, Math.min(lease, Math.min(ClusterEstimate.headroom(rate), (long) maxUnsettled(nowNs))));
     }
@@ -269,15 +266,12 @@ final class LeasedBucket implements TokenBucket {
     }
 
     private void reportDemand() {
-        if (demand.begin()) {
+        if (demand.recordUse()) {
             source.demands().follow(this);
         }
     }
 
-    /**
-     * Ends a round of the {@link DemandBoard} and returns the demand. Returns null if that is low, and the board then
-     * drops the bucket.
-     */
+    /** Ends a round of the {@link DemandBoard}. Returns the demand, or null if it is too low to report. */
     synchronized DemandReport.@Nullable Demand endRound(double seconds) {
         double part = demand.endRound(spent, rate.perSecond() * seconds);
         return closed || !demand.isHigh() ? null : new DemandReport.Demand(key, part, cutOff);
@@ -329,20 +323,17 @@ final class LeasedBucket implements TokenBucket {
         wake();
     }
 
-    /**
-     * Schedules a settlement: soon, or after a long delay if only a few tokens are missing and the cluster should have
-     * plenty.
-     */
+    /** Schedules a settlement soon, or after {@link #SMALL_DEBT_NS} if few tokens are missing and many are left. */
     private void planFor(long missing, long nowNs) {
         if (missing > Math.min(maxUnsettled(nowNs) / 2, rate.perSecond() * LEASE_S)) {
             plan(nowNs);
         } else if (!smallDebtPlanned && !cutOff) {
             smallDebtPlanned = true;
-            source.run(this::paySmallDebt, SMALL_DEBT_NS);
+            source.run(this::settleSmallDebt, SMALL_DEBT_NS);
         }
     }
 
-    private void paySmallDebt() {
+    private void settleSmallDebt() {
         synchronized (this) {
             smallDebtPlanned = false;
             if (cutOff || localBalance >= 0 || planned) {
@@ -352,7 +343,7 @@ final class LeasedBucket implements TokenBucket {
         settle(false);
     }
 
-    /** Schedules a settlement in the background, unless the bucket is cut off and has its retries instead. */
+    /** Schedules a settlement in the background. A bucket that is cut off settles only in {@link #retry}. */
     private void plan(long nowNs) {
         plan(nowNs, true);
     }
@@ -481,7 +472,7 @@ final class LeasedBucket implements TokenBucket {
         roundTripNs = Math.min(LATE_NS, nowNs - it.sentNs);
         emptied = balance.granted() < it.ahead;
         localBalance += it.owed + balance.granted();
-        cluster.learn(balance.left(), it.levelBefore - it.owed - balance.granted(), timely ? it.sentNs : nowNs, nowNs);
+        cluster.update(balance.left(), it.levelBefore - it.owed - balance.granted(), timely ? it.sentNs : nowNs, nowNs);
         if (cutOff && (timely || share.missing(nowNs) == 0)) {
             cutOff = false;
             retryPlanned = false;
@@ -571,7 +562,7 @@ final class LeasedBucket implements TokenBucket {
         }
     }
 
-    /** Returns an idle lease to the cluster's bucket, or the part of a large lease that this node does not use. */
+    /** Gives an idle lease back to the cluster's bucket, or the part of a large lease that this node does not use. */
     private synchronized void checkLease() {
         checkPlanned = false;
         if (closed) {

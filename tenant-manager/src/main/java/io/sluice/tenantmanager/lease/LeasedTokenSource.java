@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides token buckets that limit the sum over all nodes. Each is a {@link LeasedBucket}, which leases blocks of
- * tokens from a Bucket4j bucket in Hazelcast and spends them locally. This class runs their background work, and tracks
- * whether Hazelcast is available.
+ * Provides the token buckets for rate limits that apply to the sum over all nodes. Each is a {@link LeasedBucket},
+ * which takes blocks of tokens (<i>leases</i>) from a Bucket4j bucket in Hazelcast and grants them locally. A call to
+ * Hazelcast that takes such tokens is a <i>settlement</i>. This class runs the settlements on one background thread,
+ * and tracks whether Hazelcast is available.
  *
  * <p>Safe for any thread.
  */
@@ -26,9 +27,9 @@ public final class LeasedTokenSource implements TokenSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedTokenSource.class);
 
     /**
-     * The number of buckets that settle before their first use, because the first calls to Hazelcast are slow. The
-     * others wait for their first use, because a starting node opens the buckets of all tenants and would overload
-     * Hazelcast.
+     * The first buckets that are opened, up to this number, call Hazelcast before their first use, because a node's
+     * first calls to Hazelcast are slow. The others wait for their first use, because a starting node opens the buckets
+     * of all tenants and would overload Hazelcast.
      */
     static final int WARM_UP_BUCKET_COUNT = 50;
 
@@ -38,7 +39,7 @@ public final class LeasedTokenSource implements TokenSource {
     private final DemandBoard demands;
     private final AtomicInteger cutOff = new AtomicInteger();
     private final AtomicLong openedCount = new AtomicLong();
-    /** Guarded by this object. */
+    /** The number of buckets that get no response from Hazelcast. Guarded by this object. */
     private int unanswered;
 
     private final Counter settled;
@@ -98,9 +99,9 @@ public final class LeasedTokenSource implements TokenSource {
     }
 
     /**
-     * Returns whether this node's Hazelcast cluster has more than half of the nodes, which only one side of a split can
-     * have. Until Hazelcast detects a split, the node that stores a bucket still gets responses. So nodes that get none
-     * are not counted.
+     * Returns whether this node's Hazelcast cluster has more than half of the nodes, which only one side of a network
+     * split can have. Nodes that report getting no responses from Hazelcast are not counted. Otherwise the node that
+     * stores a bucket, and so still gets responses, would count them until Hazelcast detects the split.
      */
     boolean inMajority() {
         return 2 * grid.gridNodes() > grid.allNodes();
@@ -113,8 +114,8 @@ public final class LeasedTokenSource implements TokenSource {
     }
 
     /**
-     * Counts one more bucket that gets no response from Hazelcast. The count and the report share a lock, so that the
-     * reports cannot be reordered.
+     * Counts one more bucket that gets no response from Hazelcast. For the first one, it reports the outage to the
+     * other nodes. The count and the report share a lock, so that the reports cannot be reordered.
      */
     synchronized void unanswered() {
         if (unanswered++ == 0) {
@@ -133,6 +134,7 @@ public final class LeasedTokenSource implements TokenSource {
         settled.add(1);
     }
 
+    /** Counts a bucket that has stopped using Hazelcast, and now grants only this node's share of its rate. */
     void cutOff() {
         failed.add(1);
         if (cutOff.getAndIncrement() == 0) {

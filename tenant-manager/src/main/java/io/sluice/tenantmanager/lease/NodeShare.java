@@ -3,9 +3,10 @@ package io.sluice.tenantmanager.lease;
 import io.sluice.tenantmanager.api.Limits;
 
 /**
- * A local token bucket that caps what one node grants of a limit, whatever the cluster's bucket contains. It has the
- * whole rate and burst while Hazelcast responds to all nodes that use the limit, and otherwise a fraction of both. Not
- * thread-safe: the {@link LeasedBucket} guards it.
+ * A local token bucket that caps what this node grants of one rate limit, whatever the shared bucket in Hazelcast (the
+ * <i>cluster's bucket</i>) contains. It has the whole rate and burst while Hazelcast responds to all nodes that use the
+ * limit. Otherwise it has the fraction of both that the {@link DemandBoard} computes, so that the nodes together stay
+ * within the limit. Not thread-safe: the {@link LeasedBucket} guards it.
  */
 final class NodeShare {
     private final TokenLevel level;
@@ -26,8 +27,8 @@ final class NodeShare {
     }
 
     /**
-     * Changes the fraction, with effect from the last use. Otherwise an idle bucket would stay as empty as its smallest
-     * share had left it.
+     * Changes the fraction. The new one also applies to the refill since the last use. Otherwise an idle bucket would
+     * stay as empty as its smallest fraction had left it.
      */
     void resize(double newPart) {
         if (newPart != part) {
@@ -37,10 +38,11 @@ final class NodeShare {
     }
 
     /**
-     * Begins an outage: the node keeps its fraction of the tokens that the cluster had left. The level never rises
-     * here, so that repeated late responses do not bring a fresh share each time.
+     * Begins an outage of Hazelcast: the node keeps its fraction of the tokens that the cluster's bucket had left. The
+     * level never rises here, so that repeated late responses do not bring fresh tokens each time.
      *
-     * @param localBalance the node's leased tokens; below 0, its debt
+     * @param localBalance the tokens that this node has taken from the cluster's bucket and not granted yet; negative
+     *     if it has granted more than it has taken
      */
     void begin(double newPart, double clusterTokens, long localBalance, long nowNs) {
         double before = level.level(nowNs);
@@ -56,10 +58,12 @@ final class NodeShare {
         level.set(Math.max(before, part * Math.min(clusterTokens, (double) rate.burst())), nowNs);
     }
 
-    /** Changes the limit. Remaining tokens are capped at the new burst, and a debt at one second of the new rate. */
+    /**
+     * Changes the limit. The level is capped at the new burst, and raised to at least minus one second of the new rate.
+     */
     void configure(Limits.Rate changed, long nowNs) {
         rate = changed;
-        level.grow(part * rate.perSecond(), burst(), nowNs);
+        level.configure(part * rate.perSecond(), burst(), nowNs);
         level.set(Math.max(level.level(nowNs), -part * rate.perSecond()), nowNs);
     }
 
@@ -73,9 +77,9 @@ final class NodeShare {
     }
 
     /**
-     * Returns the nanoseconds until the share has that many tokens, or is full. A share that is smaller than an even
-     * one grows when it is used up, so the wait is that of an even share. A caller that returns too early only waits
-     * again.
+     * Returns the nanoseconds until this bucket has that many tokens, or is full. If its fraction is below
+     * {@code 1 / sharers}, the wait is computed for {@code 1 / sharers}, because the fraction grows once clients are
+     * throttled. A caller that returns too early only waits again.
      */
     long waitNs(long tokens, int sharers, long nowNs) {
         long waitNs = level.waitNs(Math.min((double) Math.max(0, tokens), burst()), nowNs);

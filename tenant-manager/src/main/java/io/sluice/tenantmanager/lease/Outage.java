@@ -3,9 +3,10 @@ package io.sluice.tenantmanager.lease;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks whether Hazelcast responds to one {@link LeasedBucket}, and computes the back-off between retries. An outage
- * that lasts until a retry is reported to the other nodes, because they must not trust a Hazelcast that responds to
- * only a few nodes. Not thread-safe: the bucket guards it.
+ * Tracks whether Hazelcast responds to one {@link LeasedBucket}, and computes the back-off between that bucket's
+ * retries, from 1 to 8 seconds. If there is still no response when a retry is due, the outage is reported to the other
+ * nodes. They then stop using Hazelcast too if it responds to only a minority, because its buckets would not count what
+ * the majority grants. Not thread-safe: the bucket guards it.
  */
 final class Outage {
     static final long FIRST_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -34,7 +35,10 @@ final class Outage {
         }
     }
 
-    /** Resets the back-off, when the bucket has just been cut off or stays so after a late response. */
+    /**
+     * Resets the back-off. It is called when the bucket stops using Hazelcast, and after a response that is too late to
+     * end the outage.
+     */
     void begins() {
         retryNs = FIRST_RETRY_NS;
     }

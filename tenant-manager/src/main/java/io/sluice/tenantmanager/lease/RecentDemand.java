@@ -1,8 +1,10 @@
 package io.sluice.tenantmanager.lease;
 
 /**
- * Estimates the fraction of one rate that this node's clients need, from their use in recent rounds of the
- * {@link DemandBoard}. Not thread-safe: the {@link LeasedBucket} guards it.
+ * Estimates this node's <i>demand</i> for one rate limit: the fraction of the rate that its clients need. The
+ * {@link DemandBoard} collects it once a second (a <i>round</i>), and divides the rate among the nodes by their demands
+ * while Hazelcast is unavailable. The estimate rises at once with the use, and decays over some rounds. Not
+ * thread-safe: the {@link LeasedBucket} guards it.
  */
 final class RecentDemand {
     /**
@@ -10,10 +12,10 @@ final class RecentDemand {
      */
     static final double MIN_PART = 0.01;
 
-    /** Clients that were not throttled may need this much more in the next round. */
+    /** The demand of clients that were not throttled is their use times this factor. */
     private static final double MARGIN = 1.25;
 
-    /** The demand of throttled clients is unknown, so it grows by this factor plus {@link #STEP}. */
+    /** Throttled clients need an unknown amount, so their demand is their use times this factor, plus {@link #STEP}. */
     private static final double GROWTH = 2;
 
     private static final double STEP = 0.2;
@@ -29,7 +31,7 @@ final class RecentDemand {
     /**
      * Records a use of the bucket. Returns whether the caller must register the bucket with the {@link DemandBoard}.
      */
-    boolean begin() {
+    boolean recordUse() {
         boolean first = !followed;
         followed = true;
         return first;
@@ -43,7 +45,7 @@ final class RecentDemand {
     /**
      * Ends a round, and returns the new demand as a fraction of the rate, at most 1.
      *
-     * @param spent the tokens that the bucket has spent since it was opened
+     * @param spent the tokens that the bucket has granted since it was opened
      * @param wholeTokens the tokens that the whole rate has produced in this round
      */
     double endRound(long spent, double wholeTokens) {

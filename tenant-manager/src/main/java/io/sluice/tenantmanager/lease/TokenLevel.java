@@ -1,7 +1,8 @@
 package io.sluice.tenantmanager.lease;
 
 /**
- * A fractional number of tokens that is refilled at a fixed rate, up to a maximum. Below 0 it is a debt. Not
+ * The arithmetic of a token bucket, for {@link NodeShare} and {@link ClusterEstimate}: a fractional number of tokens
+ * that is refilled at a fixed rate, up to a maximum. It is negative after more tokens were taken than it had. Not
  * thread-safe: the {@link LeasedBucket} guards it.
  */
 final class TokenLevel {
@@ -23,12 +24,12 @@ final class TokenLevel {
     }
 
     /** Changes the rate and the maximum from now on. The tokens stay, up to the new maximum. */
-    void grow(double newPerSecond, double newMax, long nowNs) {
+    void configure(double newPerSecond, double newMax, long nowNs) {
         level(nowNs);
         resize(newPerSecond, newMax);
     }
 
-    /** Like {@link #grow}, but the new values also apply to the time since the last refill. */
+    /** Like {@link #configure}, but the new values also apply to the time since the last refill. */
     void resize(double newPerSecond, double newMax) {
         perSecond = newPerSecond;
         max = newMax;

@@ -13,9 +13,10 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * The parsed OpenAPI description of the admin API. <em>Invariant:</em> no part is modified, so routers may share it.
+ * The parsed OpenAPI description of the admin API ({@code openapi.yaml}), from which {@link AdminRoutes} builds its
+ * routes and validates requests. <em>Invariant:</em> no part is modified, so routers may share it.
  *
- * @param text the whole file
+ * @param text the whole file, as it is served to clients
  * @param json the description, adapted for the Vert.x OpenAPI library
  * @param contract validates requests
  */
@@ -40,9 +41,9 @@ public record AdminDescription(Buffer text, JsonObject json, OpenAPIContract con
     }
 
     /**
-     * Parses the description and adapts it for the OpenAPI library. The media type of problem details is replaced,
-     * because the library does not support it and validates no responses here. Security is removed, because
-     * {@code Access} authenticates each request earlier.
+     * Parses the description and adapts it for the OpenAPI library. The library does not support the media type of
+     * problem details, so that is replaced; this does no harm, since responses are not validated. The security section
+     * is removed, because {@code Access} authenticates each request earlier.
      */
     private static JsonObject parse(Buffer text) {
         String yaml = text.toString().replace("application/problem+json", "application/json");

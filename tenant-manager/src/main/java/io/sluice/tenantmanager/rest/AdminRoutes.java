@@ -85,8 +85,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the router of the admin API. Each request is authenticated and charged to its tenant. Then its body is read
- * and validated against the OpenAPI description, its permission is checked, and its operation's handler runs.
+ * Builds the router of the admin API, the REST API under {@code /v1/}. It maps each operation id of the OpenAPI
+ * description to a handler.
+ *
+ * <p>Each request is first authenticated, and counted against its tenant's operations rate and memory. Then its body is
+ * read and validated against the description, its permission is checked, and its handler runs on a worker thread.
  */
 public final class AdminRoutes {
     private AdminRoutes() {}
@@ -313,8 +316,8 @@ public final class AdminRoutes {
     }
 
     /**
-     * Marks a form as binary data, so that it is refused like any other body that is not JSON. The decoder of forms
-     * would allocate direct memory that is charged to no tenant.
+     * Relabels the body of an HTML form as binary data, so that it is refused like any other body that is not JSON.
+     * Otherwise Vert.x would decode the form, in direct memory that counts towards no tenant's limit.
      */
     private static void leaveFormsUndecoded(RoutingContext ctx) {
         String type = ctx.request().getHeader("Content-Type");

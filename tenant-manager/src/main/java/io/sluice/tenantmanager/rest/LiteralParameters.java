@@ -15,8 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the OpenAPI validator the same parameter values that the handlers get. With the library's own extractor, the
- * validator decodes a query twice and reads a string as JSON, so it refuses {@code 50%} and {@code 19.99}.
+ * Presents a request to the OpenAPI validator with the same parameter values that the handlers get. It replaces the
+ * library's own extractor, with which the validator URL-decodes a query twice and parses a string parameter as JSON.
+ * The validator would then refuse valid strings such as {@code 50%} and {@code 19.99}.
  */
 record LiteralParameters(
         Map<String, RequestParameter> headers,

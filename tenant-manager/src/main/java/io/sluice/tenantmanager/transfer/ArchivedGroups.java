@@ -25,8 +25,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and validates the groups of an archive, and converts each into the shard commands with which a moved group
- * arrives. <em>Confined to:</em> one thread.
+ * Reads and validates the queue groups in the archive of an exported tenant, for {@link TenantImport}. For each group,
+ * the archive has its messages and then its <em>image</em>: the encoded state of its queues and subscriptions. This
+ * class converts both into the commands that a data shard also gets when a group moves to it from another shard.
+ * <em>Confined to:</em> one thread.
  */
 final class ArchivedGroups {
     /** Fits into the smallest log entry. */
@@ -61,17 +63,24 @@ final class ArchivedGroups {
         this.memory = memory;
     }
 
-    /** Returns the report on expiry for the groups that have been read. */
+    /** Returns the report on expired and expiring messages in the groups that have been read. */
     ExpiryReport expiry() {
         return new ExpiryReport(List.copyOf(expiry), true);
     }
 
-    /** See {@link ForeignImage.Localized}. */
+    /**
+     * Returns the number of messages that the import drops, because a transaction published them to a queue that is not
+     * in the archive.
+     */
     long orphanedResults() {
         return orphanedResults;
     }
 
-    /** Reads the rest of the archive. @param copy the tenant with its new ids */
+    /**
+     * Reads all groups, and passes their commands to the destination.
+     *
+     * @param copy the imported tenant, with the ids that it has in this cluster
+     */
     void read(TenantManifest manifest, TenantRecord copy, Destination destination) throws IOException {
         Map<Long, Long> ids = manifest.idsIn(copy);
         for (TenantManifest.GroupContent content : manifest.contents()) {
@@ -103,11 +112,11 @@ final class ArchivedGroups {
         if (archive.next() != null) {
             throw archive.damaged("it follows the last group");
         }
-        // The tenant's definitions may need this reservation's capacity in the heap account.
+        // Release the import's heap now, because the tenant's definitions may need it next.
         memory.close();
     }
 
-    /** Returns the item that follows the group's messages. */
+    /** Sends the group's messages, and returns the archive's next item. */
     private @Nullable Item sendMessages(TenantRecord copy, GroupRecord group, PageSpool pages, Destination destination)
             throws IOException {
         long moveId = ControlState.indexOf(group.id());

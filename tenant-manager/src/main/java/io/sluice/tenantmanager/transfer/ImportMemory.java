@@ -11,14 +11,19 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves the heap for one import, and refuses an import that does not fit. At its peak, a node has the decoded state
- * and two copies of one group's image.
+ * Reserves this node's heap for one import of a tenant, and refuses an import that can never fit. The archive is read
+ * one record at a time. Most heap goes to a queue group's <em>image</em>, its encoded state: at the peak, the node has
+ * the decoded state and two copies of one image.
  *
- * <p>If the heap account has no capacity, the import waits for the <em>loan</em>, which lets one import at a time
- * exceed the account. <em>Confined to:</em> one thread.
+ * <p>The bytes are normally counted in the {@link HeapAccount}. If they do not fit there, or the tenant is large, the
+ * import waits for the <em>loan</em>: the permission to exceed the account, which one import at a time can have.
+ * <em>Confined to:</em> one thread.
  */
 final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable {
-    /** Images up to the heap divided by this number fit, however large their decoded state is. */
+    /**
+     * A tenant is <em>large</em> once its images together exceed the heap divided by this number. Smaller ones fit,
+     * however large their decoded state is.
+     */
     private static final int SAFE_SHARE = 32;
 
     private static final int USABLE_PERCENT = 70;
@@ -40,7 +45,7 @@ final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable
     private long recordBytes;
     private long totalBytes;
 
-    /** @param ticket waits for the loan if the heap account has no capacity */
+    /** @param ticket lets the import wait while another one has the loan */
     ImportMemory(long maxBytes, HeapAccount heap, TransferQueue.Ticket ticket) {
         this.maxBytes = maxBytes;
         this.usedBytes = heap.usedBytes();
@@ -50,8 +55,8 @@ final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable
     }
 
     /**
-     * Returns an export's note on the heap that its import will need, if the tenant is large. It assumes that an image
-     * is smaller than its decoded state.
+     * Returns the note for an export's summary that says how much heap the import will need, or no note unless the
+     * tenant is large. It assumes that an image is smaller than its decoded state.
      */
     static List<String> notes(long stateBytes, long maxBytes) {
         return stateBytes <= maxBytes / SAFE_SHARE
@@ -65,8 +70,9 @@ final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable
     }
 
     /**
-     * Reserves heap for the next record. An ordinary record after the manifest is charged unconditionally, so that the
-     * loan stays free during a long copy.
+     * Reserves heap for the next record of the archive. After the manifest, a record of up to
+     * {@link #ORDINARY_RECORD_BYTES} is counted without a check. So an import does not block others by keeping the loan
+     * while it only copies messages.
      */
     @Override
     public void admitRecord(int bytes) throws IOException {
@@ -102,7 +108,7 @@ final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable
             }
             return reserved;
         });
-        // The import for which this one has waited has added a tenant.
+        // The import that had the loan may have added a tenant, whose heap is no longer free.
         usedBytes += Math.max(0, tenantBytes() - beforeBytes);
     }
 
@@ -111,7 +117,7 @@ final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable
     }
 
     /**
-     * Admits the next part of an image.
+     * Reserves heap for the next part of an image. It may wait for the loan, or refuse the import.
      *
      * @param imageBytes the size of the image so far, including this part
      * @param stateBytes the heap that the tenant used in the source cluster; null if the archive does not say
@@ -144,7 +150,7 @@ final class ImportMemory implements ArchiveReader.RecordAdmission, AutoCloseable
     }
 
     /**
-     * Releases the reservation after the manifest and after each group. An import beyond the safe share keeps the loan.
+     * Releases the reserved heap after the manifest and after each group. The import of a large tenant keeps the loan.
      */
     void partEnded() {
         begun = true;

@@ -17,7 +17,11 @@ import io.sluice.tenantmanager.directory.CompiledPermissions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the definitions of an archive before they are logged, since every node relies on them afterwards. */
+/**
+ * Validates the {@link TenantManifest} of an archive that is being imported: names, limits, groups, partitions and API
+ * keys. The archive is an uploaded file, and these definitions are appended to the control shard's Raft log, where
+ * every node relies on them.
+ */
 final class ManifestCheck {
     private ManifestCheck() {}
 
@@ -96,8 +100,9 @@ final class ManifestCheck {
     }
 
     /**
-     * Checks that a group agrees with its neighbouring siblings. A sibling without queues is valid, because it
-     * contained a partition of a deleted queue.
+     * Checks that a group's queues agree with their previous and next partitions. Partition N of each queue is stored
+     * in the <em>sibling group</em> {@code GROUP~N}. A sibling group without queues is valid, because it contained a
+     * partition of a deleted queue.
      */
     private static void partitions(TenantRecord tenant, GroupRecord group, int format) {
         String home = Partitions.home(group.name());

@@ -16,8 +16,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the index pages of one archived group in a temporary file, until the group's state has been checked against
- * them. The pages contain no bodies, message keys or headers. <em>Confined to:</em> one thread.
+ * Stores the index pages of one imported queue group in a temporary file. An <em>index page</em> is an internal message
+ * in which a shard keeps the locations of old messages, to save heap. In an archive, the pages come before the group's
+ * state, which is validated against them, so {@link ArchivedGroups} must keep them until then. The pages contain no
+ * bodies, message keys or headers, so none of those reach the file. <em>Confined to:</em> one thread.
  */
 final class PageSpool implements Closeable {
     private final Map<Long, Span> spans = new HashMap<>();

@@ -34,16 +34,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a consistent copy of one tenant to an archive: its definitions, and the messages and state of its groups on
- * disk. <em>Confined to:</em> one thread, which it blocks.
+ * Writes a consistent copy of one running tenant to an archive: its definitions, and the messages and state of its
+ * queue groups on disk. In-memory groups get only their definitions. {@link TenantTransfers} first calls
+ * {@link #capture}, which fixes the state to export, and then {@link #write}, which reads it from the shards piece by
+ * piece while clients continue. <em>Confined to:</em> one thread, which it blocks.
  */
 final class TenantExport implements AutoCloseable {
     private static final long RETRY_TIMEOUT_MS = 10_000;
     private static final long KEEP_OPEN_NS = TimeUnit.SECONDS.toNanos(20);
 
     /**
-     * The heap for two copies of a piece of the default size. A larger piece is charged for the rest when it has
-     * arrived.
+     * The heap that is reserved for two copies of one piece of the default size. The rest of a larger piece is counted
+     * when it has arrived.
      */
     private static final long PIECE_BYTES = 512 << 10;
 
@@ -63,8 +65,9 @@ final class TenantExport implements AutoCloseable {
     }
 
     /**
-     * Makes the shards capture the tenant's current state. After a failure nothing stays reserved, so the caller may
-     * retry.
+     * Pauses the tenant's groups in all their shards, makes the shards capture their state, and resumes them. It
+     * retries for ten seconds while a shard is unavailable or the groups are changing. After a failure nothing stays
+     * reserved, so the caller may retry too.
      */
     TenantManifest capture(String name) throws IOException {
         return Waits.retrying(RETRY_TIMEOUT_MS, () -> {
@@ -128,8 +131,8 @@ final class TenantExport implements AutoCloseable {
     }
 
     /**
-     * Describes a captured group. It refuses a queue that the shard has, but that this node's control state does not
-     * have yet.
+     * Returns the manifest's entry for a captured group. It refuses the export if the shard has a queue that this
+     * node's control state does not have yet.
      */
     private TenantManifest.GroupContent content(GroupRecord group, CapturedGroup captured) throws TransferRefused {
         List<String> locals = new ArrayList<>();
@@ -215,7 +218,7 @@ final class TenantExport implements AutoCloseable {
                 groups.get(0).shard(), ShardQuestion.EXPORT, new ExportAsk(step, exportId, tenantId, ids, position));
     }
 
-    /** Ends the export in the shards. A shard that misses the request ends it after a timeout. */
+    /** Tells the shards to release the captured state. A shard that misses the request does so after a timeout. */
     @Override
     public void close() {
         byShard.values().forEach(groups -> ask(groups, Step.CLOSE, 0));

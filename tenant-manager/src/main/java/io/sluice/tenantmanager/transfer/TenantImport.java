@@ -30,8 +30,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Creates a new tenant from an archive. It stages the tenant in the control shard, sends its groups to the data shards,
- * and then makes it visible. <em>Confined to:</em> one thread, which it blocks; used once.
+ * Creates a new tenant from an archive that {@link TenantExport} wrote. It first <em>stages</em> the tenant: the
+ * control shard stores its definitions, but clients cannot see it yet. It then sends the queue groups to the data
+ * shards, and finally makes the tenant visible. <em>Confined to:</em> one thread, which it blocks; used once.
  */
 final class TenantImport {
     /** Fits the smallest {@code log.maxEntryBytes}. */
@@ -45,13 +46,16 @@ final class TenantImport {
     private final ArchivedGroups groups;
     private final ImportStep.BeginImport begin;
 
-    /** The API keys that are sent in separate entries, because they might not fit into one. */
+    /**
+     * The API keys that are appended to the control log in batches of their own, because the tenant with all its keys
+     * might not fit into one log entry.
+     */
     private final List<Key> separateKeys;
 
     private final KeyMaterial material = new KeyMaterial();
     private final List<String> notes = new ArrayList<>();
 
-    /** Reads and checks the definitions. */
+    /** Reads the archive's manifest, and checks that the control shard would accept the tenant. */
     TenantImport(
             ControlService control,
             DataShards shards,
@@ -89,7 +93,7 @@ final class TenantImport {
         return begin.target();
     }
 
-    /** Reads all of the archive, and changes nothing. */
+    /** Performs a dry run: reads and validates the rest of the archive, and changes nothing. */
     TransferSummary check() throws IOException {
         groups.read(manifest, manifest.tenant(), (group, command) -> {});
         finishing(manifest.tenant().id());
@@ -128,8 +132,8 @@ final class TenantImport {
     }
 
     /**
-     * Sends a command to a group's shard. The commands of a move are idempotent, so they are retried across an
-     * election.
+     * Sends a command to a group's shard. These commands are idempotent, so one that gets no response, for example
+     * during an election, is retransmitted.
      */
     private void send(GroupRecord group, ShardCommand command) throws IOException {
         String shard = "shard " + group.shard();

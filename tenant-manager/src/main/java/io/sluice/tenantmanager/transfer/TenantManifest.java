@@ -22,11 +22,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first record of a tenant's archive, with its definitions and the list of its groups. The names of the components
- * are part of the archive's format, so never rename one.
+ * The first record in the archive of an exported tenant: its definitions, its plan, its login configuration
+ * ({@code trust}) and the list of its queue groups. It is stored as JSON, so the names of the components are part of
+ * the archive's format: never rename one.
  *
- * @param contents the groups on disk, in the order in which they follow
- * @param heapBytes the largest heap that the tenant used on any node; null before format version 4
+ * @param contents the groups on disk, in the order in which they follow in the archive
+ * @param heapBytes the largest heap that the tenant used on any node; null if the exporting cluster had not enabled
+ *     format version 4
  */
 record TenantManifest(
         TenantRecord tenant,
@@ -35,7 +37,12 @@ record TenantManifest(
         List<GroupContent> contents,
         @Nullable Long heapBytes) {
 
-    /** @param format the format version of the group's image */
+    /**
+     * Describes one queue group in the archive.
+     *
+     * @param format the format version of the group's encoded state
+     * @param localQueues the names of its temporary queues
+     */
     record GroupContent(String group, int format, long messages, long bytes, List<String> localQueues) {}
 
     TenantManifest withHeap(long bytes) {

@@ -31,7 +31,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Runs the exports and imports of this node, and cancels imports that were abandoned. Safe for any thread. */
+/**
+ * Runs the exports and imports of tenants that the admin API of this node receives, each on a thread of its own and at
+ * most four at once. It also cancels unfinished imports, whose tenants would otherwise stay half created: those of this
+ * node that no longer run, and those of any node after 24 hours. Safe for any thread.
+ */
 public final class TenantTransfers implements AutoCloseable {
     private static final int MAX_AT_ONCE = 4;
     private static final int RECORD_HEAP_SHARE = 16;
@@ -95,7 +99,10 @@ public final class TenantTransfers implements AutoCloseable {
         });
     }
 
-    /** Fails with {@link TransferRefused}, or with another IOException that says what is wrong with the archive. */
+    /**
+     * Imports a tenant. Fails with {@link TransferRefused}, or with another IOException that says what is wrong with
+     * the archive.
+     */
     public Future<TransferSummary> importFrom(
             InputStream source, ImportOrder order, Requester by, TransferClient client) {
         return start(() -> {

@@ -8,9 +8,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The exports, or the imports, of this node that wait for memory (docs/adr/0230).
+ * Lets the exports, or the imports, of this node wait for memory in the order of their arrival (docs/adr/0230).
+ * {@link TenantTransfers} has one queue for each kind.
  *
- * <p>The memory may be on another node, so the transfer that has waited longest polls for it. Safe for any thread.
+ * <p>An export may wait for memory on a shard's leader on another node, and gets no notice when that is released. So
+ * the transfer that has waited longest retries periodically. Safe for any thread.
  */
 final class TransferQueue {
     private final Queue<Object> waiting = new ConcurrentLinkedQueue<>();
@@ -22,7 +24,10 @@ final class TransferQueue {
         this.maxWaitMs = maxWaitMs;
     }
 
-    /** Begins a transfer. If others wait, it pauses first, so that a series of new transfers cannot starve them. */
+    /**
+     * Returns the ticket for a new transfer. If others wait, it first sleeps for three poll intervals, so that a series
+     * of new transfers cannot starve them.
+     */
     Ticket enter(TransferClient client) {
         if (!waiting.isEmpty()) {
             Waits.pause(3 * pollMs);
@@ -38,7 +43,10 @@ final class TransferQueue {
             this.client = client;
         }
 
-        /** Repeats the attempt while it is refused for lack of memory, and the client is connected. */
+        /**
+         * Retries the attempt while it is refused for lack of memory and the client is connected, for at most
+         * {@code maxWaitMs}.
+         */
         <T> T awaitMemory(Waits.Attempt<T> attempt) throws IOException {
             long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
             try {
@@ -63,7 +71,7 @@ final class TransferQueue {
             }
             do {
                 client.keepAlive();
-                // The jitter separates two exports of different nodes that each take what the other one needs.
+                // Without jitter, exports on two nodes could keep taking the memory that the other one needs.
                 Waits.pause(pollMs + ThreadLocalRandom.current().nextLong(pollMs));
                 if (Thread.currentThread().isInterrupted()) {
                     throw new InterruptedIOException("the node is stopping");

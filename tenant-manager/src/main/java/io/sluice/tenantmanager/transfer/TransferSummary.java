@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an export or import, as shown to the operator.
+ * The result of an export or import of a tenant, as shown to the operator.
  *
  * @param bytes the approximate size of the messages
- * @param notes what was left out or changed
- * @param expiry null for an export
+ * @param notes sentences that say what was left out or changed
+ * @param expiry the imported messages that have expired or will expire; null for an export
  */
 public record TransferSummary(
         String tenant,
@@ -22,7 +22,10 @@ public record TransferSummary(
         long bytes,
         List<String> notes,
         @Nullable ExpiryReport expiry) {
-    /** Leaves out the results of transactions that an import drops. */
+    /**
+     * Returns this summary without the messages that an import drops, and with a note on them. A transaction published
+     * those messages to a queue that was deleted before the export.
+     */
     TransferSummary without(long orphanedResults) {
         if (orphanedResults == 0) {
             return this;

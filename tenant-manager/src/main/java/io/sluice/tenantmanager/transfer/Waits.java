@@ -38,7 +38,10 @@ public final class Waits {
         }
     }
 
-    /** Repeats the attempt while it is refused as unavailable. Waiting for memory is left to the caller. */
+    /**
+     * Retries the attempt while it is refused as unavailable, until the timeout. A refusal for lack of memory is thrown
+     * at once, because the caller waits for memory in the {@link TransferQueue}.
+     */
     static <T> T retrying(long timeoutMs, Attempt<T> attempt) throws IOException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (true) {
@@ -59,6 +62,7 @@ public final class Waits {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
     }
 
+    /** Waits for the control shard's result, and throws {@link TransferRefused} if that is a refusal. */
     static ControlResult.Done done(Future<ControlResult> proposed) throws IOException {
         ControlResult result = on("the control shard", proposed);
         if (result instanceof ControlResult.Refused refused) {

@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The load that a group puts on its shard, for planning a rebalance. Neither value changes when the group moves.
+ * The load that a queue group puts on its shard, from which a rebalance decides which groups to move. Neither value
+ * changes when the group moves.
  *
- * @param traffic the messages published and delivered in this hour; each 1,024 of their bytes count as one more message
+ * @param traffic the messages published and delivered since the start of the current hour; each 1,024 of their bytes
+ *     count as one more message
  */
 public record GroupLoad(long traffic, long storedBytes) {
     public static final GroupLoad NONE = new GroupLoad(0, 0);

@@ -12,7 +12,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reads the usage counts from the leaders of the data shards. Its methods block. Safe for any thread. */
+/**
+ * Reads the hourly usage counts that each data shard keeps for its queues, such as published and delivered messages. It
+ * queries the shards' leaders, for {@link UsageCollector} and for reports. Each shard on disk has a companion shard for
+ * in-memory groups. The methods block, and throw {@link UsageUnavailable} if a shard does not respond. Safe for any
+ * thread.
+ */
 record ShardCounts(DataShards shards) {
     private static final String NO_LEADER = "a shard has no leader, so the records would be incomplete";
 
@@ -29,8 +34,8 @@ record ShardCounts(DataShards shards) {
     }
 
     /**
-     * Reads all pages of a query. Stored bytes get the same source in all shards, so that a group that is being moved
-     * counts once.
+     * Reads all pages of a query. Rows of stored bytes get the source {@link UsageRow#SAMPLED} instead of the shard's
+     * own. A group that is being moved is in two shards, and its two rows then have the same id and count once.
      */
     Collection<UsageRow> read(int shard, UsagePage.Query first) {
         Map<UsageRow.Id, UsageRow> rows = new HashMap<>();
@@ -48,6 +53,10 @@ record ShardCounts(DataShards shards) {
         return rows.values();
     }
 
+    /**
+     * Tells the shard to delete its counts of an hour, unless they have changed since they summed to
+     * {@code eventCount}.
+     */
     void forget(int shard, long hour, long eventCount) {
         UsageUnavailable.unless(shards.tell(shard, new ForgetUsageCommand(hour, eventCount).forShard()), NO_LEADER);
     }

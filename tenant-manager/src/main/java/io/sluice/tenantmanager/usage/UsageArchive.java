@@ -16,9 +16,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads and writes the usage records in the control log. Its methods block. Safe for any thread. */
+/**
+ * The durable store of hourly usage records, from which reports for billing are made. The records are entries of the
+ * control shard's Raft log, each a <em>block</em> of rows ({@link UsageBlocks}); the heap has only an index of them.
+ * Its methods block the calling thread. Safe for any thread.
+ */
 final class UsageArchive {
-    /** A snapshot is due after this many bytes of records, which limits the replay at a start. */
+    /**
+     * A snapshot of the control shard is due after this many bytes of records, which limits how many a starting node
+     * replays.
+     */
     private static final long SNAPSHOT_BYTES = 16 << 20;
 
     private static final int MAX_RELOCATED = 1_000;
@@ -32,7 +39,11 @@ final class UsageArchive {
         this.index = control.state().usage();
     }
 
-    /** @param tenantId 0 for all */
+    /**
+     * Returns the recorded rows of an hour.
+     *
+     * @param tenantId 0 for all tenants
+     */
     Map<UsageRow.Id, UsageRow> read(long hour, long tenantId) {
         Map<UsageRow.Id, UsageRow> rows = new HashMap<>();
         for (long block : index.blocks(hour, tenantId)) {
@@ -53,7 +64,7 @@ final class UsageArchive {
         }
     }
 
-    /** Appends the rows that add to what is recorded, and returns the hours that changed. */
+    /** Appends the rows that are new or have grown since they were recorded, and returns the hours that changed. */
     Set<Long> write(Collection<UsageRow> rows) {
         long firstKept = UsageIndex.firstKeptHour(control.nowMs());
         Set<Long> changed = new HashSet<>();
@@ -80,7 +91,7 @@ final class UsageArchive {
         }
     }
 
-    /** Appends the blocks again that pin nearly empty segments, so that these can be reused. */
+    /** Copies blocks from nearly empty log segments to the end of the log, so that those segments can be reused. */
     void relocate() {
         long[] blocks = control.log().sparseSegments().stream()
                 .flatMapToLong(segment -> index.blocksIn(segment.firstIndex(), segment.lastIndex()))
@@ -92,8 +103,8 @@ final class UsageArchive {
     }
 
     /**
-     * Takes a snapshot if many records follow the last one. The log's own threshold is far more than a start should
-     * decode.
+     * Takes a snapshot of the control shard if {@link #SNAPSHOT_BYTES} of records follow the last one. The log's own
+     * threshold for a snapshot is so high that a starting node would have to decode too many records.
      */
     void snapshotIfDue() {
         if (index.liveBytes(control.log().status().snapshotIndex() + 1, Long.MAX_VALUE) >= SNAPSHOT_BYTES

@@ -14,12 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the usage rows of one hour into blocks, sorted by tenant, and decodes them. Each block is one entry of the
- * control log.
+ * Encodes the {@link UsageRow}s of one hour into blocks of about 32 KiB, sorted by tenant, and decodes them.
+ * {@link UsageArchive} stores each block as one entry of the control shard's Raft log.
  *
- * <p>A row is {@code flags, [tenantId, tenant], [queueId, queue], source, values}. Flags 1 and 2 announce the parts in
- * brackets, which otherwise equal those of the previous row. Each higher flag announces the value of a
- * {@link UsageStatistic}. Numbers have seven bits in each byte, the lowest first. A text is its length and its UTF-8.
+ * <p>A row is {@code flags, [tenantId, tenant], [queueId, queue], source, values}. The flag bits 1 and 2 say that the
+ * parts in brackets are present; otherwise they equal those of the previous row. Each higher bit says that the value of
+ * one {@link UsageStatistic} is present; otherwise it is 0. Numbers are varints: seven bits in each byte, the lowest
+ * first. A text is its length and its UTF-8.
  */
 final class UsageBlocks {
     /** Fits the smallest {@code log.maxEntryBytes}. A report for one tenant reads about one block for each hour. */
@@ -77,7 +78,11 @@ final class UsageBlocks {
         Arrays.stream(row.values()).filter(value -> value != 0).forEach(value -> writeNumber(out, value));
     }
 
-    /** @param wantedId of a tenant, or 0 for all */
+    /**
+     * Passes the block's rows to the {@code taker}.
+     *
+     * @param wantedId the id of the only tenant whose rows are wanted, or 0 for all
+     */
     static void decode(RecordUsage block, long wantedId, Consumer<UsageRow> taker) {
         ByteBuffer in = ByteBuffer.wrap(Base64.getDecoder().decode(block.rows()));
         long tenantId = 0;

@@ -15,10 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies usage from the data shards and from the {@link UsageTally} into the {@link UsageArchive}, in a round every
- * five minutes.
+ * Makes usage durable for billing. It copies the hourly counts of the data shards, and this node's in-memory
+ * {@link UsageTally}, into the {@link UsageArchive} in the control shard's log. {@link UsageRecords} runs one on each
+ * node. The one on the control shard's leader reads all shards in a <em>round</em> every five minutes. Every node
+ * records its tally of <em>settled</em> hours: those that ended at least ten minutes ago.
  *
- * <p><i>Invariants:</i> a round writes only what the archive lacks, so any node may repeat it. A shard deletes an
+ * <p><i>Invariants:</i> only what the archive lacks is written, so any node may repeat a round. A shard deletes an
  * hour's counts only after an earlier round has recorded them. <i>Confined to:</i> one thread, which it blocks.
  */
 final class UsageCollector {
@@ -28,7 +30,9 @@ final class UsageCollector {
     /** The delay before the first round, because a starting node has more urgent work. */
     private static final long WARM_UP_MS = TimeUnit.MINUTES.toMillis(2);
 
-    /** This long after the end of an hour, every replica of the control shard has its records. */
+    /**
+     * An hour is settled this long after its end. By then, every replica of the control shard should have its records.
+     */
     private static final long SETTLED_MS = 2 * ROUND_MS;
 
     private final ControlService control;
@@ -46,7 +50,10 @@ final class UsageCollector {
         this.startedMs = control.nowMs();
     }
 
-    /** Runs a round if one is due. It is called every few seconds, so a failed round is retried at the next call. */
+    /**
+     * Updates the tally from the in-memory shards, records the tally of settled hours, and runs a round if one is due.
+     * It is called every ten seconds, so a failed round is retried at the next call.
+     */
     void step() {
         copyFromMemory();
         long nowMs = control.nowMs();
@@ -76,7 +83,8 @@ final class UsageCollector {
     }
 
     /**
-     * Records the usage of all shards, and deletes their counts of settled hours. Returns whether all shards responded.
+     * Records the usage of all shards, and tells them to delete the counts of settled hours that were already recorded.
+     * Returns whether all shards responded.
      */
     private boolean collect(long nowMs, long settledHour) {
         long hour = nowMs / UsagePage.HOUR_MS;

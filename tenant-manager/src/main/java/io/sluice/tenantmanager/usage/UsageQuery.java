@@ -4,11 +4,13 @@ import java.time.LocalDate;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A request for usage records.
+ * The parameters of a {@link UsageReport}. Hours are counted from the Unix epoch.
  *
  * @param tenantId 0 for all tenants, including deleted ones
  * @param tenant selects the tenants that have or had this name; empty for any
  * @param endHour the first hour after the requested period
+ * @param step the period that each record of the report sums
+ * @param byQueue whether there is a record for each queue, instead of one for each tenant
  */
 public record UsageQuery(long tenantId, String tenant, long fromHour, long endHour, Span step, boolean byQueue) {
     /** The time that one record covers, in UTC. */

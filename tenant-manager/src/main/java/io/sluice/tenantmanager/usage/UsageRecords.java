@@ -22,7 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entry class for usage records on one node: it runs their collection, and creates reports from them. Safe for any
+ * The entry class for <em>usage records</em>: the hourly totals of each tenant's messages, stored bytes, connections
+ * and throttled time, for billing. It runs the {@link UsageCollector}, which stores them in the control shard's log,
+ * and creates the admin API's reports from the stored records and the counts that are not stored yet. Safe for any
  * thread.
  *
  * <p>Collection, operators' reports and tenants' reports each have their own thread, so none waits for another.
@@ -60,12 +62,15 @@ public final class UsageRecords implements AutoCloseable {
         });
     }
 
-    /** Whether the cluster's format version has usage records. */
+    /** Returns whether the cluster has enabled the format version that has usage records. */
     public boolean isInForce() {
         return control.state().has(FormatFeature.USAGE_RECORDS);
     }
 
-    /** Collects until the result is closed, which saves the tally. The shards must be open for that time. */
+    /**
+     * Starts the collection. Closing the result stops it, and records this node's {@link UsageTally}. The shards must
+     * stay open until then.
+     */
     public AutoCloseable collect() {
         UsageCollector collector = collector();
         var steps = collecting.scheduleWithFixedDelay(
@@ -83,8 +88,8 @@ public final class UsageRecords implements AutoCloseable {
     }
 
     /**
-     * Returns the timeout of the last save. It is short in a cluster, which may be stopping as a whole and have no
-     * majority.
+     * Returns the timeout for recording the tally when this node stops. It is short in a cluster, because all nodes may
+     * be stopping, and the control shard then has no majority to commit the entry.
      */
     private long saveTimeoutMs() {
         return control.state().cluster().members().size() == 1 ? SAVE_ALONE_TIMEOUT_MS : SAVE_TIMEOUT_MS;
@@ -110,7 +115,10 @@ public final class UsageRecords implements AutoCloseable {
         }
     }
 
-    /** Adds one second's samples of the whole cluster to the tally. The first call may read the disk. */
+    /**
+     * Adds one second's connections and throttled time of all tenants to the {@link UsageTally}. The samples cover the
+     * whole cluster. The first call may read the disk.
+     */
     public void sampled(List<TenantSample> samples) {
         if (!started || !isInForce()) {
             return;
@@ -130,7 +138,10 @@ public final class UsageRecords implements AutoCloseable {
         }
     }
 
-    /** Completes on a thread that may block. Fails with {@link UsageUnavailable} if records would be missing. */
+    /**
+     * Creates a report. The future completes on a thread that may block, and fails with {@link UsageUnavailable} if
+     * records would be missing.
+     */
     public Future<UsageReport> report(UsageQuery query, boolean forOperator) {
         Promise<UsageReport> report = Promise.promise();
         (forOperator ? forOperators : forTenants).execute(() -> {

@@ -10,7 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sums usage rows into the records that a {@link UsageQuery} requests. <i>Confined to:</i> one thread at a time. */
+/**
+ * One page of a usage report. {@link UsageRecords} adds the {@link UsageRow}s of one hour after another, and this class
+ * sums them into <em>records</em>: one for each period and tenant, or each period and queue, as the {@link UsageQuery}
+ * requests. <i>Confined to:</i> one thread at a time.
+ */
 public final class UsageReport {
     /** Once a report has this many records, its page ends before the next period. */
     public static final int PAGE_RECORDS = 20_000;
@@ -27,9 +31,10 @@ public final class UsageReport {
     private record Subject(long hour, long tenantId, String queue) {}
 
     /**
-     * One record.
+     * One record of the report.
      *
-     * @param hour the first one that it covers
+     * @param hour the first hour of its period, counted from the Unix epoch
+     * @param queue empty unless the report is by queue
      * @param values by {@link UsageStatistic#ordinal()}
      */
     public record Sum(long hour, String tenant, long tenantId, String queue, long[] values) {}
@@ -39,7 +44,11 @@ public final class UsageReport {
         this.directory = directory;
     }
 
-    /** Adds the rows of one hour; hours must come in order. Returns false, and adds nothing, if the page is full. */
+    /**
+     * Adds the rows of one hour; hours must come in order. Returns false, and adds nothing, if the page is full.
+     *
+     * @param isOver whether the hour has ended, so that its stored bytes count as byte-hours
+     */
     boolean add(long hour, Collection<UsageRow> rows, boolean isOver) {
         long start = query.startOf(hour);
         if (isTooLarge() || start == hour && sums.size() >= PAGE_RECORDS) {

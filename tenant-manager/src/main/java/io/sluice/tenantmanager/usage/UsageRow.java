@@ -6,16 +6,20 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The usage of one queue in one hour, as counted by one source, such as a shard. The array is never changed.
+ * The usage of one queue in one hour, as counted by one <em>source</em>, such as a shard. It is the unit in which usage
+ * is collected and stored. Reports add up the rows of different sources. The array is never changed.
  *
- * <p><i>Invariants:</i> the values for one id only grow. So the greatest of several copies is the right one, and a row
- * may be recorded twice.
+ * <p><i>Invariants:</i> the values for one id only grow. So of several rows with the same id, the greatest values are
+ * the right ones, and recording a row twice does no harm.
  *
  * @param queue {@code group/queue}; empty for statistics of the whole tenant
  * @param values by {@link UsageStatistic#ordinal()}
  */
 record UsageRow(Id id, String tenant, String queue, long[] values) {
-    /** The source of values that any node may sample. */
+    /**
+     * The source of connections, throttled time and stored bytes. Any node may sample these, and its rows must not be
+     * added to those of another node.
+     */
     static final long SAMPLED = 0;
 
     /** @param queueId 0 for statistics of the whole tenant */
@@ -30,7 +34,7 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
         values[UsageStatistic.ACKED.ordinal()] = row.counts().acked();
         values[UsageStatistic.STORED_BYTES.ordinal()] = row.storedBytes();
         String[] names = row.address().split("/", 3);
-        // Reports add up the rows of one name.
+        // All partitions get the queue's plain name, so that reports add them up.
         String queue = Partitions.home(names[1]) + "/" + names[2];
         return new UsageRow(new Id(row.hour(), row.tenantId(), row.queueId(), source), names[0], queue, values);
     }
@@ -43,7 +47,10 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
         return values[figure.ordinal()];
     }
 
-    /** Returns the same sum by which a shard detects that an hour's counts have changed. */
+    /**
+     * Returns the sum of published, delivered and acked messages. A shard compares it with its own sum before it
+     * deletes an hour's counts.
+     */
     long eventCount() {
         return get(UsageStatistic.PUBLISHED) + get(UsageStatistic.DELIVERED) + get(UsageStatistic.ACKED);
     }
@@ -61,7 +68,8 @@ record UsageRow(Id id, String tenant, String queue, long[] values) {
     }
 
     /**
-     * Returns whether this row must be recorded. Stored bytes are sampled once an hour, so their first sample stays.
+     * Returns whether this row must be recorded: it is new, or has a greater value than the recorded row. A row of
+     * stored bytes never replaces a recorded one, because only the hour's first sample counts.
      */
     boolean addsTo(@Nullable UsageRow recorded) {
         return recorded == null

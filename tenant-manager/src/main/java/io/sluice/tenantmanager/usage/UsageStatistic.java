@@ -2,7 +2,10 @@ package io.sluice.tenantmanager.usage;
 
 import java.util.List;
 
-/** The statistics of a usage record. Blocks in the log store them in this order, so add new ones at the end. */
+/**
+ * The values that a usage record has for a tenant or queue. {@link UsageBlocks} stores them in this order, so add new
+ * ones at the end.
+ */
 public enum UsageStatistic {
     PUBLISHED("published"),
     PUBLISHED_BYTES("publishedBytes"),
@@ -12,7 +15,9 @@ public enum UsageStatistic {
     STORED_BYTES("storedBytes"),
     /** Derived from the stored bytes of past hours. */
     STORED_BYTE_HOURS("storedByteHours"),
+    /** The peak number of connections. */
     CONNECTIONS("connections"),
+    /** The milliseconds for which the tenant was throttled. */
     HELD_BACK_MS("heldBackMs");
 
     public static final List<UsageStatistic> ALL = List.of(values());

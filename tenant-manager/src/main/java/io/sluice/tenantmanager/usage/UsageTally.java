@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Accumulates in memory the recent usage that no log counts: connections, throttled time, and the messages of in-memory
- * groups. Each node has the tally of the whole cluster, so it survives the failure of one node. Safe for any thread.
+ * Accumulates in memory the recent usage that no data shard stores on disk: connections, throttled time, and the
+ * messages of in-memory queue groups. The {@link UsageCollector} later records it in the control shard's log. Each node
+ * has the tally of the whole cluster, so it survives the failure of one node. Safe for any thread.
  */
 final class UsageTally {
     private final Map<UsageRow.Id, UsageRow> rows = new ConcurrentHashMap<>();
@@ -16,7 +17,7 @@ final class UsageTally {
         more.forEach(row -> rows.merge(row.id(), row, UsageRow::max));
     }
 
-    /** Takes one sample of a tenant. */
+    /** Adds one sample of a tenant: it keeps the hour's peak of connections, and sums the throttled milliseconds. */
     void sampled(long hour, long tenantId, String tenant, long connections, long heldBackMs) {
         rows.compute(new UsageRow.Id(hour, tenantId, 0, UsageRow.SAMPLED), (id, before) -> {
             long[] values = before == null

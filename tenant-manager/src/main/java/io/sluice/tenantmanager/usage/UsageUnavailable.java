@@ -6,7 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Usage records cannot be read or written now. The message says why, and may be shown to a tenant. */
+/**
+ * Thrown when usage records cannot be read or written now, for example because a shard has no leader. The message says
+ * why, and may be shown to a tenant.
+ */
 public final class UsageUnavailable extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final long TIMEOUT_SECONDS = 30;

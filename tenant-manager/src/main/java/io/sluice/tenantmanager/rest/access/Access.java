@@ -20,9 +20,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates each request of the admin API, and stores its {@link Caller} in the routing context. A request has the
- * token of an operator or a person ({@code Bearer}), or a tenant's name and API key ({@code Basic}). The comparison
- * takes as long for a wrong secret as for the right one.
+ * Authenticates each request of the admin API, and stores its {@link Caller} in the routing context. {@link RoleAccess}
+ * and {@link OperationAccess} check permissions later.
+ *
+ * <p>The {@code Authorization} header has either a {@code Bearer} token (the admin token, a named operator's token, or
+ * the JWT of a person who has signed in), or a tenant's name and API key as {@code Basic}. The time that the check
+ * takes does not help to guess a secret.
  */
 public final class Access implements Handler<RoutingContext> {
     private static final String BEARER = "bearer ";
@@ -70,8 +73,8 @@ public final class Access implements Handler<RoutingContext> {
     }
 
     /**
-     * Aborts the request's connection if its admin token is removed. An export or a slow upload would otherwise
-     * continue without a valid token.
+     * Arranges for the request's connection to be aborted if its admin token is removed while the request runs. An
+     * export or a slow upload would otherwise continue without a valid token.
      */
     private void endWithToken(RoutingContext ctx, String token) {
         HttpConnection connection = ctx.request().connection();

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the caller of a bearer token other than the admin token. Safe for any thread. */
+/**
+ * Identifies the caller behind a bearer token other than the admin token, for {@link Access}. That is the token of a
+ * named operator, or the JWT of a person from the cluster's OpenID Connect provider. Safe for any thread.
+ */
 final class BearerTokens {
     private final ControlState state;
     private final TenantDirectory directory;

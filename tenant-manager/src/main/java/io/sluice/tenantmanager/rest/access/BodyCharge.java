@@ -12,11 +12,12 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 
 /**
- * Charges the body of a tenant's request to the tenant's memory, from before the body is read until the response has
- * ended. It responds with 503 if the memory is not available. Requests of operators are not charged.
+ * A handler of the admin API that reserves a tenant's memory for the body of its request, from before the body is read
+ * until the response has ended. It responds with 503 if the tenant's memory limit does not allow that. Requests of
+ * operators reserve nothing.
  */
 public final class BodyCharge implements Handler<RoutingContext> {
-    /** Longer numbers may not fit into an int. */
+    /** A Content-Length with more digits may not fit into an int. */
     private static final int MAX_DIGITS = 9;
 
     private final BodyMemory memory;
@@ -50,8 +51,8 @@ public final class BodyCharge implements Handler<RoutingContext> {
     }
 
     /**
-     * Returns the bytes to charge: the Content-Length, or the maximum for a body of unknown length. A body above the
-     * maximum is refused before it is read.
+     * Returns the bytes to reserve: the Content-Length, or the maximum for a body of unknown length. The result never
+     * exceeds the maximum, because a later handler refuses a larger body.
      */
     private int bodyBytes(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);

@@ -10,8 +10,9 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Counts each request of a tenant as one of its operations, and responds with 429 if the tenant is over its limit.
- * Requests of operators are not counted.
+ * A handler of the admin API that counts each request of a tenant against the rate limit {@code operations.perSecond}.
+ * It responds with 429 if the tenant is over that rate, or has too many requests in progress; see
+ * {@link OpenOperations}. Requests of operators are not counted.
  */
 public final class OperationCharge implements Handler<RoutingContext> {
     private final OpenOperations operations;

@@ -8,7 +8,12 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.openapi.contract.Operation;
 import org.jspecify.annotations.Nullable;
 
-/** The minimum role that an operator needs for an operation of the admin API. */
+/**
+ * The minimum role (such as viewer or admin) that an operator needs for one operation of the admin API. A viewer may
+ * also make dry runs of the operations that need the role operator.
+ *
+ * @param hasDryRun whether the operation has the parameter {@code dryRun}
+ */
 public record RoleAccess(OperatorRole needed, boolean hasDryRun) {
     /**
      * Reads the operation's {@code x-role} from the OpenAPI description. The default is viewer for GET, and operator

@@ -1,4 +1,4 @@
-/** Authenticates and authorizes the requests of the admin API, and charges them to their tenants. */
+/** Authenticates and authorizes the requests of the admin API, and counts them against their tenants' limits. */
 @NullMarked
 package io.sluice.tenantmanager.rest.access;
 

@@ -6,7 +6,11 @@ import io.sluice.tenantmanager.spi.ClusterView;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 
-/** Lists the fingerprints and the use of each node's admin tokens as JSON, from the nodes' last reports. */
+/**
+ * Lists as JSON the admin tokens that each node accepts, by fingerprint and with the time of their last use. An
+ * operator who rotates the admin token can see there whether the old one is still used. The data is from the nodes'
+ * last reports.
+ */
 final class AdminTokenViews {
     private AdminTokenViews() {}
 

@@ -16,7 +16,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests that begin a backup, read its files, and finish or cancel it. */
+/**
+ * Handles the requests with which a client takes an online backup of the whole cluster. The client begins a backup,
+ * which fixes a set of files for each Raft log. It then downloads those files piece by piece, and finishes or cancels
+ * the backup, which releases them. {@link Backups} does the work.
+ */
 public final class BackupHandlers {
     private final ControlState state;
     private final ChangeResponder changes;
@@ -43,8 +47,8 @@ public final class BackupHandlers {
         String id = request.path("id");
         long takenMs = backups.nowMs();
         int shardCount = state.cluster().replicas().size();
-        // The audit note follows the backup's image in the control log. Once the note is applied, this replica has
-        // every shard that the image names.
+        // The audit note is appended to the control log after the backed-up entries. So once it is applied, this node's
+        // state has every shard that the backup names.
         backups.begin(id)
                 .onFailure(failure ->
                         backups.release(id).onSuccess(done -> request.refuse(notBegun(failure.getMessage()))))

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Shows the TLS certificates of the nodes, and handles the request that revokes one. */
+/**
+ * Handles the request that revokes a certificate for TLS between nodes, and adds the nodes' certificates to the
+ * cluster's status. A certificate is identified by its <em>fingerprint</em>, the SHA-256 of its public key.
+ */
 public final class CertificateHandlers {
     private final ControlState state;
     private final ChangeResponder changes;

@@ -18,6 +18,10 @@ public final class EncryptionHandlers {
     private final ChangeResponder changes;
     private final boolean secretBesideData;
 
+    /**
+     * @param secretBesideData whether the cluster secret is stored with the data that it encrypts, which causes a
+     *     warning
+     */
     public EncryptionHandlers(ControlService control, ChangeResponder changes, boolean secretBesideData) {
         this.secretBesideData = secretBesideData;
         this.control = control;

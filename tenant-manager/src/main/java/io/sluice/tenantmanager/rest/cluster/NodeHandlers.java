@@ -61,8 +61,8 @@ public final class NodeHandlers {
     }
 
     /**
-     * Returns the replica plan for the change. Returns null if the format version has no plans, and for a cluster of a
-     * single node, which can neither grow nor shrink.
+     * Returns the plan of which nodes get which replicas after the change. Returns null until the cluster enables
+     * {@code PLANNED_REPLICAS}, and for a cluster of a single node, which can neither grow nor shrink.
      */
     private @Nullable ReplicaPlan plan(Function<ReplicaPlanner, ReplicaPlan> change) {
         return state.has(FormatFeature.PLANNED_REPLICAS)
@@ -108,10 +108,11 @@ public final class NodeHandlers {
     }
 
     /**
-     * Finds a log that would lose its majority if the node {@code gone} were removed. The voters come from the control
-     * state, because a leader's report lags some seconds behind a change and is missing during an election. Nothing is
-     * checked while a change is in progress, because the control shard then refuses the removal.
+     * Finds a Raft log that would lose its majority if the node {@code gone} were removed. The voters come from the
+     * control state, because a leader's report lags some seconds behind a change and is missing during an election.
+     * Nothing is checked while replicas are being moved, because the control shard then refuses the removal anyway.
      *
+     * @param silent the nodes that do not respond
      * @return the name of such a log, or an empty string
      */
     static String logWithoutMajority(ClusterMap map, Set<String> silent, String gone) {

@@ -23,8 +23,9 @@ import io.vertx.core.json.JsonObject;
 import java.util.Map;
 
 /**
- * Handles the operator's requests for plans, the cluster's status, the audit log, and the changes that data shards have
- * not confirmed yet.
+ * Handles the operator's requests for plans (named sets of limits for tenants), the cluster's status, the audit log,
+ * and the <em>pending</em> changes: those that the control shard has accepted, but that data shards have not confirmed
+ * yet.
  */
 public final class OperatorHandlers {
     private final ControlState state;

@@ -17,7 +17,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/** Handles the requests that place a tenant on general shards or on a dedicated one, and that set a shard's role. */
+/**
+ * Handles the requests that show and change a tenant's <em>placement</em>, and that set a shard's role. A tenant's
+ * queue groups are either on <em>general</em> shards, which tenants share, or on one shard that is <em>dedicated</em>
+ * to it. A dedicated shard is <em>pinned</em> if the operator has chosen the nodes of its replicas.
+ */
 public final class PlacementHandlers {
 
     private static final String PINNED = "pinned";

@@ -26,10 +26,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Handles the requests that plan, start and stop a rebalance of replicas and queue groups, and that show its progress.
+ * Handles the requests that plan, start and stop a rebalance, and that show its progress. A <em>rebalance</em> evens
+ * out the load: it moves shard replicas between nodes, and queue groups between shards. A dry run returns the plan
+ * without starting it.
  */
 public final class RebalanceHandlers {
-    /** Limits the size of the log entry, and the work after each later entry. */
+    /**
+     * About this many groups move in one rebalance. That limits the size of its entry in the control log, and the work
+     * that the control shard does for pending moves after each later entry.
+     */
     private static final int MAX_GROUPS = 1_000;
 
     private final ControlState state;

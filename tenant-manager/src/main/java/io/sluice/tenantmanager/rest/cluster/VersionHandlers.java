@@ -13,8 +13,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * Handles the requests that show the cluster's effective format version, and that raise it by lifting the nodes'
- * version holds.
+ * Handles the requests that show and raise the cluster's <em>format version</em>, which decides what nodes may write to
+ * logs and snapshots, and so which features are enabled. Each node <em>knows</em> the newest version that its release
+ * can read, and <em>allows</em> a version that may be lower, so that it can still be rolled back. The cluster uses the
+ * newest version that all nodes allow.
  */
 public final class VersionHandlers {
     private final ControlState state;
@@ -32,8 +34,8 @@ public final class VersionHandlers {
     }
 
     /**
-     * Raises the version only if all nodes can read the newest one, because a node that has allowed a version cannot be
-     * rolled back to the previous release.
+     * Makes all nodes allow this release's newest version. It refuses unless all of them can read that version, because
+     * a node that has allowed it cannot be rolled back to the previous release.
      */
     public void raise(Request request) {
         versions.ask().onFailure(request::fail).onSuccess(before -> {
@@ -53,7 +55,7 @@ public final class VersionHandlers {
     private void raised(Request request, Answer nodes) {
         List<String> behind = below(nodes, "allows");
         if (behind.isEmpty()) {
-            // The audit note follows the nodes' entries in the log, so this replica has applied them when it responds.
+            // The audit note follows the nodes' entries in the Raft log, so the response has their new versions.
             ControlCommand note = new ControlCommand.Note("raise version", "cluster", "to " + FormatVersion.NEWEST);
             changes.run(request, note, done -> view(nodes));
         } else {

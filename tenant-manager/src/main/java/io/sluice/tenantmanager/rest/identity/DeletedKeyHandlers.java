@@ -15,7 +15,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Undeletes and erases soft-deleted API keys, which are those that were revoked with a grace period. */
+/**
+ * Handles the requests that undelete or erase a soft-deleted API key. Such a key ({@link KeptKey}) was revoked with a
+ * grace period: it no longer logs in, but can be restored until that period ends.
+ */
 public record DeletedKeyHandlers(ControlState state, ChangeResponder changes) {
     public void undelete(Request request) {
         TenantRecord tenant = request.tenant(state);
@@ -28,8 +31,9 @@ public record DeletedKeyHandlers(ControlState state, ChangeResponder changes) {
     }
 
     /**
-     * Returns the soft-deleted API key with the request's id, or else the last one of that name. Without an id, keys
-     * that were created after the valid key of that name are ignored, so that a retry undoes nothing.
+     * Returns the soft-deleted API key with the request's id, or else the last one of that name. Without an id, it
+     * ignores keys that were created after the currently valid key of that name. Otherwise a retry would undelete the
+     * key that the first attempt has replaced.
      */
     private KeptKey find(Request request, TenantRecord tenant) {
         String name = request.path("key");
@@ -56,8 +60,8 @@ public record DeletedKeyHandlers(ControlState state, ChangeResponder changes) {
     }
 
     /**
-     * Returns the API key's row in the list of deletions. Its group is empty, because released programs expect that
-     * field in each row.
+     * Returns the API key's row in the list of soft-deleted items. The field {@code group} is present but empty,
+     * because released programs expect it in each row.
      */
     public static JsonObject view(KeptKey kept) {
         return JsonObject.of(

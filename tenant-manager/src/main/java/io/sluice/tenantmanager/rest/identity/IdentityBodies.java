@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Converts the cluster's identity providers and a tenant's login rules from and to JSON. It also checks the rules that
- * their schemas cannot express.
+ * Converts two documents of the admin API from and to JSON: the cluster's identity providers, and a tenant's
+ * configuration for logins by JWT or client certificate ({@link ClientTrust}). It also makes the checks that the
+ * OpenAPI schemas cannot express, and throws {@link Declined} if one fails.
  */
 public final class IdentityBodies {
     private final ObjectMapper mapper = new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);

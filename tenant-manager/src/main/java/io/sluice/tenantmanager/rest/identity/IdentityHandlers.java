@@ -26,7 +26,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests that read and change the cluster's identity providers and each tenant's login rules. */
+/**
+ * Handles the requests that read and change the cluster's identity providers, and each tenant's configuration for
+ * logins by JWT or client certificate. Before it accepts a new issuer, it fetches that issuer's keys as a test.
+ */
 public final class IdentityHandlers {
     private final ControlState state;
     private final IssuerCache issuers;

@@ -34,7 +34,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests that list, create, rotate and revoke a tenant's API keys and device keys. */
+/**
+ * Handles the requests that list, create, rotate and revoke a tenant's API keys. A <em>device key</em> is an API key
+ * for a single device; those are created in bulk and listed separately. A key's secret is either <em>supplied</em> by
+ * the caller, or <em>generated</em> by {@link GeneratedSecrets} and shown in the response.
+ */
 public final class KeyHandlers {
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
     private static final int MAX_PAGE_SIZE = 1_000;
@@ -77,8 +81,8 @@ public final class KeyHandlers {
     }
 
     /**
-     * Returns whether a generated secret is logged as if the caller had supplied it. That is needed if the request may
-     * be a retry, because the control machine recognizes a retry by its supplied secret.
+     * Returns whether the command marks a generated secret as supplied by the caller. That is needed if the request may
+     * be a retry: the control shard recognizes a retry only by a supplied secret that the key already has.
      */
     private boolean countsAsSupplied(GeneratedSecrets generator) {
         return generator.mayBeRepetition() && state.has(FormatFeature.SUPPLIED_SECRETS);
@@ -88,7 +92,11 @@ public final class KeyHandlers {
         return material.make().hash();
     }
 
-    /** @param generated null for a supplied secret, which no response repeats */
+    /**
+     * Adds a generated secret to the key's JSON.
+     *
+     * @param generated null for a supplied secret, which no response repeats
+     */
     private static JsonObject shown(JsonObject key, @Nullable String generated) {
         return generated == null ? key : key.put("key", generated);
     }
@@ -136,7 +144,10 @@ public final class KeyHandlers {
                 done -> new JsonObject().put("keys", keys));
     }
 
-    /** Returns the signing settings that the body requests, with the encrypted secret, or null. */
+    /**
+     * Returns the settings for a <em>signing key</em>, or null if the body requests none. Such a key verifies signed
+     * requests, so its secret is stored encrypted and not only as a hash.
+     */
     private @Nullable SigningSpec signing(Request request, String secret) {
         JsonObject signing = request.body().getJsonObject("signing");
         TenantRecord tenant = state.tenant(request.path("tenant"));
@@ -190,7 +201,7 @@ public final class KeyHandlers {
         return key == null ? new JsonObject().put("name", name) : Views.key(key);
     }
 
-    /** Returns the names of the remaining API keys that were created with the given key. */
+    /** Returns the names of the remaining API keys that a caller created while logged in with the given key. */
     private static JsonArray madeBy(Key key, Done done) {
         JsonArray names = new JsonArray();
         TenantRecord tenant = done.tenant();
@@ -241,8 +252,8 @@ public final class KeyHandlers {
     }
 
     /**
-     * Returns the ids of the soft-deleted API keys of that name which the requester lacks the permissions to erase. The
-     * list is empty if the revocation would affect no other key.
+     * Returns the ids of the soft-deleted API keys of that name that the revocation must not erase, because they have
+     * permissions that the caller lacks. The list is empty if the revocation would then affect no key at all.
      */
     private List<Long> sparedIds(Request request) {
         Principal by = request.requester().key();

@@ -15,7 +15,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Handles the requests that list and create named operators, and that rotate and revoke their tokens. */
+/**
+ * Handles the requests that list and create named operators, and that rotate and revoke their tokens. A <em>named
+ * operator</em> is an account for the admin API with its own role and expiring bearer token, as an alternative to the
+ * shared admin token.
+ */
 final class OperatorTokenHandlers {
     private static final long DEFAULT_VALID_MS = TimeUnit.DAYS.toMillis(90);
     private static final long DEFAULT_OLD_VALID_MS = TimeUnit.HOURS.toMillis(1);
@@ -66,8 +70,9 @@ final class OperatorTokenHandlers {
     }
 
     /**
-     * Runs the command, and responds with the token. On an older format version a retry is not logged, because the
-     * control machine would treat it as a new request.
+     * Runs the command, and responds with the token. Until the cluster enables {@code REPEATED_OPERATOR_TOKENS}, the
+     * control shard would treat a retry as a new request. So if the operator already has this token, no command is
+     * appended to the Raft log.
      */
     private void run(Request request, IdentityCommand command, String name, KeyMaterial.HashedSecret made) {
         if (!state.has(FormatFeature.REPEATED_OPERATOR_TOKENS)

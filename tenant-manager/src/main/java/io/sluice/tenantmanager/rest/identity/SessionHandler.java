@@ -10,7 +10,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
-/** Responds with the caller's identity: an operator's name and role, or a tenant's API key and its permissions. */
+/**
+ * Handles the request that asks who the caller is. The response has an operator's name and role, or a tenant's name
+ * with the API key and its permissions. No session is stored.
+ */
 final class SessionHandler {
     private final ControlState state;
 

@@ -19,8 +19,9 @@ import io.vertx.ext.web.handler.BodyHandler;
 import java.util.Objects;
 
 /**
- * Serves {@code /v1/sign-in}, the OpenID Connect code flow by which the console gets an ID token. These routes need no
- * credential, and change nothing on the node.
+ * Serves {@code /v1/sign-in}, by which the web console signs a person in with OpenID Connect ({@link CodeFlow}). A GET
+ * says whether a provider is configured. A POST without a code returns the provider's URL for the browser, and a POST
+ * with the provider's code returns the person's token. These routes need no credential, and change nothing on the node.
  */
 public final class SignInRoutes {
     private static final int MAX_BODY_BYTES = 8_192;

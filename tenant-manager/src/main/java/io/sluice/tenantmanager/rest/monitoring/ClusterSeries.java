@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Exports metrics on the cluster's members, leaders and clocks, as this node sees them. Prometheus has no series for a
- * node that its service discovery no longer lists, so the alerts use the other nodes' series to find missing nodes.
+ * Registers Prometheus metrics on the cluster's members, shard leaders and clocks, as this node sees them. Each node
+ * reports on all members. A dead node may vanish from service discovery together with its own series, so alerts need
+ * the other nodes' series to notice that it is missing.
  */
 public final class ClusterSeries {
     private final Meters meters;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The Prometheus series of a tenant's links, and of the other tenants' links that read its offers. The latter have the
+ * The Prometheus series on links in one tenant's {@link TenantMetrics}. A tenant can <em>offer</em> a stream to another
+ * tenant, the reader, whose <em>link</em> then copies the stream into one of the reader's queues.
+ *
+ * <p>The series cover the tenant's own links, and the other tenants' links that read its offers. The latter have the
  * label {@code reader}, and reveal no more than the list of offers and the events do.
  *
  * @param linkIds the link ids, by the labels of their series

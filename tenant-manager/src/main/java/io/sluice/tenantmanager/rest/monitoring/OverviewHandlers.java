@@ -25,8 +25,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the console's overview from the traffic samples: the current rates of the cluster or a tenant, the most
- * important finding, a tenant's history, and the list of tenants.
+ * Serves the web console's overview: the current rates of the cluster or a tenant, a tenant's history, and the list of
+ * tenants. An overview includes a {@link Finding}, the most important current problem. The numbers come from the
+ * {@link Samples} that every node takes once a second, so no request waits for a shard.
  */
 public final class OverviewHandlers {
     /**
@@ -37,7 +38,10 @@ public final class OverviewHandlers {
 
     private static final Column PUBLISHED = Column.ALL.get(0);
 
-    /** Tenants that are refused, throttled or waiting come first, then the most active ones. */
+    /**
+     * Tenants with refused requests come first. The rest of the order is by throttled time, bytes per second and
+     * waiting messages.
+     */
     private static final Comparator<TenantSample> BY_IMPORTANCE = Comparator.comparing(
                     (TenantSample tenant) -> tenant.refusedPerSecond() == 0)
             .thenComparing(
@@ -114,7 +118,7 @@ public final class OverviewHandlers {
                 .put("tenantCount", state.tenants().size());
     }
 
-    /** Returns the worst of the finding, a growing backlog and a full quota. */
+    /** Returns the most important of three findings: the given one, a growing backlog, and a full quota. */
     private Finding orOfTenants(Finding found, List<TenantSample> tenants) {
         Finding worst = backlogs.orGrowing(found, tenants);
         return FullQuotas.find(state, tenants).map(worst::orWorse).orElse(worst);

@@ -5,7 +5,10 @@ import io.sluice.tenantmanager.control.state.ControlState;
 import io.sluice.tenantmanager.control.tenants.TenantRecord;
 import java.util.List;
 
-/** Exports one series for each tenant that has an owner or a contact. Alerts take their labels from that series. */
+/**
+ * Exports the Prometheus metric {@code sluice_tenant_owner}, with one series for each tenant that has an owner or a
+ * contact. Alert rules join on it to label an alert with the people responsible for the tenant.
+ */
 public final class OwnerSeries {
     private OwnerSeries() {}
 

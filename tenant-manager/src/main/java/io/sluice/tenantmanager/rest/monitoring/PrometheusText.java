@@ -4,7 +4,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects series in any order, and writes them in the text format of Prometheus. Confined to one thread. */
+/**
+ * Collects one tenant's series in any order for {@link TenantMetrics}, and writes them in the text format of
+ * Prometheus, grouped by metric. Confined to one thread.
+ */
 final class PrometheusText {
     static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

@@ -32,8 +32,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves one tenant's metrics in the text format of Prometheus. They cover the whole cluster, since a tenant may reach
- * it through a single address.
+ * Serves one tenant's metrics in the text format of Prometheus: its limits, queues, subscriptions, consumer lags,
+ * transactions and links. Unlike a node's own metrics, they cover the whole cluster, because a tenant may have only one
+ * load-balanced address to scrape. The constants limit how many items one scrape reads.
  */
 public record TenantMetrics(ControlState state, Samples samples, QueueList queues, DataShards shards, LinkList links) {
     private static final int MAX_TEMPORARY_QUEUES = 1_000;

@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Handles the requests for the usage records of one tenant or of all tenants, as JSON or CSV. */
+/**
+ * Handles the requests for usage reports of one tenant or of all tenants, as JSON or CSV. A report sums the hourly
+ * {@link UsageRecords} of messages, stored bytes and connections, for billing.
+ */
 public final class UsageHandlers {
     /** The maximum number of reports in progress for one tenant, and for all operators together. */
     private static final int MAX_OPEN = 4;

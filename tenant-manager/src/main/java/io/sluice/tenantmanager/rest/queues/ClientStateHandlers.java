@@ -23,8 +23,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Handles the requests that list and delete a group's session states and temporary queues, and that purge such a queue.
- * Both are stored only in the group's data shard.
+ * Handles the requests that list and delete what clients have left in a queue group: session states and temporary
+ * queues. It also purges such a queue. A <em>session state</em> is what the group stores for one client, such as an
+ * MQTT session; the routes call it a presence. A <em>temporary queue</em> is one that a client has created; the routes
+ * call it a local queue. Both are stored only in the group's data shard, not in the control state.
  */
 public record ClientStateHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;

@@ -15,7 +15,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Lists Kafka's consumer groups of a queue group, with their lag. A single group also has its members. */
+/**
+ * Handles the request that lists the Kafka consumer groups in one queue group, with their lag. If the request names one
+ * consumer group, the response also has its partitions and members.
+ */
 public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues, GroupMemberList members) {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MEMBER_CHARS_PER_OPERATION = 4_096;
@@ -37,7 +40,10 @@ public record ConsumerGroupHandler(ConsumerLags lags, QueueList queues, GroupMem
                 });
     }
 
-    /** A group whose coordinator has not responded gets no list of members, since an empty list would be wrong. */
+    /**
+     * Returns the JSON of one consumer group with its members. If the group has members but its coordinator has not
+     * responded, the list is left out, since an empty one would be wrong.
+     */
     private JsonObject withMembers(Request request, ConsumerLags.Page page, Optional<JsonObject> live) {
         JsonObject view = pageView(page, true);
         JsonObject group = view.getJsonArray("consumerGroups").getJsonObject(0);

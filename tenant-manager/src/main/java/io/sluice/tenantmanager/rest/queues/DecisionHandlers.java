@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Cancels scheduled messages, and commits or rolls back prepared ones. The id is in the body, since it may have any
- * characters.
+ * Handles the requests that cancel a scheduled message, or commit or roll back a prepared one. Both kinds wait outside
+ * their queue under an id: a <em>scheduled</em> message until it is due, and a <em>prepared</em> one until it is
+ * committed. The id is in the request's body, since it may have any characters.
  */
 public record DecisionHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
     public void addTo(Map<String, Consumer<Request>> handlers) {
@@ -41,10 +42,10 @@ public record DecisionHandlers(ControlState state, ChangeResponder changes, Data
     }
 
     /**
-     * Returns the queue of a request about scheduled or prepared messages. Its group is a home group, since the routes
-     * accept no partition.
+     * Returns the queue of a request about scheduled or prepared messages. These routes accept no partition, so the
+     * result has the queue's <em>home group</em>: the one with partition 0, which stores all such messages.
      *
-     * @throws Declined if the queue is not defined, or the cluster's format is too old
+     * @throws Declined if the queue is not defined, or the cluster has not enabled {@code DEFERRED_MESSAGES}
      */
     static QueuePath homeOf(ControlState state, Request request) {
         QueuePath at = QueuePath.find(state, request);

@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads one page of a queue's scheduled or prepared messages. The shard always sends their content, since it has their
- * ids. Content that the caller may not see is dropped at once.
+ * Reads one page of a queue's <em>deferred</em> messages for {@link MessageHandlers}. These are the scheduled messages,
+ * which wait until they are due, or the prepared ones, which wait for a commit. The shard always sends each message's
+ * content (key, headers and body), because the message's id is stored in it. For an operator, who may not see content,
+ * it is dropped at once.
  */
 final class DeferredRead implements PageSource {
     private static final long SHARD_TIMEOUT_MS = 10_000;

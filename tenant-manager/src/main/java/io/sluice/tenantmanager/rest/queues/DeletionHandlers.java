@@ -48,7 +48,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Deletes queues and groups with a grace period, and lists, undeletes and erases them. */
+/**
+ * Handles the requests that delete queues and queue groups, and that list, undelete and erase deleted items. A deletion
+ * is <em>soft</em> where possible: the item and its messages are kept for a grace period ({@code keepMs}), in which
+ * they can be undeleted. To <em>erase</em> an item ends that period at once. The commands call a soft deletion
+ * "retire", and a permanent one "for good".
+ */
 public final class DeletionHandlers {
     static final String NO_CAPACITY = "the nodes lack the disk space or the memory for a grace period";
 
@@ -121,8 +126,8 @@ public final class DeletionHandlers {
     }
 
     /**
-     * Returns the command for a soft deletion. If that is not possible, it warns and returns a permanent deletion,
-     * because programs delete queues in order to free capacity.
+     * Returns the command for a soft deletion. If that is not possible, it adds a warning and returns the command for a
+     * permanent deletion. It does not refuse, because programs delete queues in order to free capacity.
      */
     private Future<ControlCommand> keepIfPossible(Request request, SoftDeleteCommand.RetireItem retire) {
         TenantRecord tenant = state.tenant(retire.tenant());
@@ -136,7 +141,7 @@ public final class DeletionHandlers {
                     "that needs format version " + FormatFeature.KEPT_QUEUES.since() + ": " + FormatVersion.REMEDY);
         }
         if (tenant == null || group == null) {
-            // The control log decides whether the group exists, since this replica may lag.
+            // The control shard decides whether the group exists, since this node's copy of its state may lag.
             return Future.succeededFuture(retire);
         }
         if (!SoftDeleteRules.canKeep(state, group)) {
@@ -251,8 +256,8 @@ public final class DeletionHandlers {
     }
 
     /**
-     * Returns the deletion with the request's id, or else the last one of that name. A deletion that may have messages
-     * is preferred.
+     * Returns the soft-deleted item with the request's id, or else the last one of that name. An item that may have
+     * messages is preferred.
      *
      * @throws Declined if there is none
      */

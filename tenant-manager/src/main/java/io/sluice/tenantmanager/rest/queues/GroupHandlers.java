@@ -74,6 +74,10 @@ public final class GroupHandlers {
         changes.run(request, command, done -> groupNow(done, name), done -> keptStorage(done, command.group()));
     }
 
+    /**
+     * Returns an error if the group does not have the requested storage (disk or memory) after the change, or else
+     * null.
+     */
     private @Nullable Problem keptStorage(Done done, ControlCommand.GroupSpec wanted) {
         GroupRecord group = current(done, wanted.name());
         if (group == null || wanted.storage() == null || wanted.storage() == GroupStorage.of(group.shard())) {
@@ -95,6 +99,7 @@ public final class GroupHandlers {
                 done -> stayed(done, name, shard));
     }
 
+    /** Returns an error if the group is not in the requested shard after its move, or else null. */
     private @Nullable Problem stayed(Done done, String name, int shard) {
         GroupRecord group = current(done, name);
         if (group == null || ShardNumbers.home(group.shard()) == shard) {
@@ -181,8 +186,8 @@ public final class GroupHandlers {
     }
 
     /**
-     * Returns the group from the current state, because the shard's confirmation has changed it since the command was
-     * applied.
+     * Returns the group from the current control state. The copy in {@code done} is older: it is from before the data
+     * shard confirmed the change.
      */
     private @Nullable GroupRecord current(Done done, String name) {
         TenantRecord decided = done.tenant();

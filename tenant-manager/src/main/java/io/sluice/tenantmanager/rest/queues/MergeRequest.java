@@ -38,9 +38,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles one request to undelete a queue with {@code merge=true}. A merge undeletes the queue under another name, and
- * redrives its messages into the queue that has its name now. The request begins a merge, or continues the one in
- * progress.
+ * Handles one request to undelete a queue with {@code merge=true}. That is for a deleted queue whose name has since
+ * been taken by a new queue, the <em>successor</em>. A <em>merge</em> undeletes the old queue under another name (the
+ * {@link #source}), moves its messages into the successor by a redrive, and then deletes the source. A merge can
+ * outlast a request, so the request either begins one or continues the one in progress.
  */
 final class MergeRequest {
     private static final Pattern DELETION_ID = Pattern.compile(" from deletion (\\d+)");
@@ -136,7 +137,10 @@ final class MergeRequest {
         }
     }
 
-    /** Returns the ids of this name's deletions whose merges have begun, as far as the audit log goes back. */
+    /**
+     * Returns the ids of the soft-deleted queues of this name whose merges have begun, as far as the audit log goes
+     * back.
+     */
     private List<Long> begunIds(TenantRecord tenant) {
         var undelete = new SoftDeleteCommand.UndeleteItem(tenant.name(), /* id= */ 0, groupName, source);
         String target = undelete.target();
@@ -259,8 +263,8 @@ final class MergeRequest {
     }
 
     /**
-     * Adds the ids of the name's other deletions, with a warning. A request without an id may have meant one of those,
-     * and not the one whose merge it continues.
+     * If the request has no id, adds the ids of the other soft-deleted queues of this name, with a warning. The caller
+     * may have meant one of those, and not the one whose merge the request continues.
      */
     private JsonObject withWaiting(TenantRecord tenant, JsonObject merge) {
         List<String> waiting = kept(tenant)

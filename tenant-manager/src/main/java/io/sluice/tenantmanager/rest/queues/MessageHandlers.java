@@ -39,11 +39,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the requests that peek at or search the messages of a queue, and that list its scheduled or prepared
- * messages. Only a tenant gets the content, which counts towards its memory and its delivery rates.
+ * Handles the requests that read a page of a queue's messages without consuming them: a peek, a search, or a list of
+ * the scheduled or prepared (together: <em>deferred</em>) messages. A tenant's client gets the <em>content</em> of the
+ * messages: keys, headers and bodies. An operator gets only their metadata.
+ *
+ * <p>Reading content counts against the tenant's delivery rate limits, and a tenant may read only one page at a time on
+ * this node. A {@link PageCharge} reserves the tenant's memory for the page. If that is refused, the request waits
+ * until the memory is free, or until it gets the {@link PageLoan}: the permission to exceed the memory limit, which one
+ * request at a time can have.
  */
 public final class MessageHandlers {
     private static final int DEFAULT_MESSAGES = 20;
+    /**
+     * How long a client may take to read a page that exceeds the memory limit, while another request waits for the
+     * loan.
+     */
     private static final long MAX_LOAN_SEND_MS = 10_000;
 
     private final Vertx vertx;
@@ -55,8 +65,8 @@ public final class MessageHandlers {
     private final PageLoan loan;
 
     /**
-     * The ids of the tenants whose next request gets 429: their last page is still being read or sent, or their
-     * delivery rates have not covered it yet.
+     * The ids of the tenants whose next request gets 429: their last page is still being read or sent, or they are
+     * still throttled for it.
      */
     private final Set<Long> busyTenantIds = ConcurrentHashMap.newKeySet();
 
@@ -158,7 +168,7 @@ public final class MessageHandlers {
         TenantView view = directory.tenant(tenantId);
         PageCharge charge = new PageCharge(memory, tenantId, view == null ? 1 : view.weight());
         PageRequest page = new PageRequest(request, at, sources, limit);
-        page.serveOrWait(charge).eventually(() -> page.paid).onComplete(over -> {
+        page.serveOrWait(charge).eventually(() -> page.throttleEnded).onComplete(over -> {
             if (showsContent(request)) {
                 busyTenantIds.remove(tenantId);
             }
@@ -173,8 +183,8 @@ public final class MessageHandlers {
         private final int limit;
         private boolean hasLoan;
 
-        /** Completes when the tenant's rates have covered the messages that were read. */
-        private Future<?> paid = Future.succeededFuture();
+        /** Completes when the tenant is no longer throttled for the messages that were read. */
+        private Future<?> throttleEnded = Future.succeededFuture();
 
         PageRequest(Request request, QueuePath at, Supplier<PageSource> sources, int limit) {
             this.request = request;
@@ -191,14 +201,17 @@ public final class MessageHandlers {
             return serve(charge)
                     .compose(served -> served
                             ? Future.succeededFuture(true)
-                            : loan.run(charge::coverRefused, lent -> lent ? serveOnLoan() : serveOrWait(charge)));
+                            : loan.run(charge::reserveRefused, lent -> lent ? serveOnLoan() : serveOrWait(charge)));
         }
 
-        /** Completes once the client's socket has taken the response, or with false if the memory was refused. */
+        /**
+         * Reads and sends the page. Completes with true once the response is written to the socket, or with false if
+         * the memory was refused.
+         */
         private Future<Boolean> serve(PageCharge charge) {
             PageSource source = sources.get();
             // The id of a deferred message is in the message, so even an operator's list reads the contents.
-            if ((showsContent(request) || source instanceof DeferredRead) && !charge.coverRead()) {
+            if ((showsContent(request) || source instanceof DeferredRead) && !charge.reserveForRead()) {
                 return Future.succeededFuture(false);
             }
             MessageSearch search = MessageSearch.of(request);
@@ -207,7 +220,7 @@ public final class MessageHandlers {
                     .compose(read -> request.offLoop(() -> Optional.ofNullable(charge.select(read, search, limit)))
                             .onFailure(request.ctx()::fail)
                             .compose(shown -> {
-                                long waitMs = payFor(read, search);
+                                long waitMs = countAsDelivered(read, search);
                                 return shown.isEmpty()
                                         ? Future.succeededFuture(false)
                                         : respond(source, search, shown.get(), waitMs)
@@ -222,15 +235,17 @@ public final class MessageHandlers {
         }
 
         /**
-         * Charges a read to the tenant's delivery rates, and returns the wait in milliseconds. A read whose result is
-         * dropped is charged too, since its client may disconnect before the next attempt.
+         * Counts a read against the tenant's delivery rate limits, and returns the milliseconds for which the tenant is
+         * throttled. A read that is dropped for lack of memory counts too. Otherwise a client could read for free by
+         * disconnecting before the next attempt.
          */
-        private long payFor(PeekedMessages read, @Nullable MessageSearch search) {
+        private long countAsDelivered(PeekedMessages read, @Nullable MessageSearch search) {
             long waitMs = showsContent(request)
-                    ? pay(at.tenant().id(), read.messages(), search == null ? 0 : search.plainBytes())
+                    ? takeDeliveryTokens(
+                            at.tenant().id(), read.messages(), search == null ? 0 : search.decompressedBytes())
                     : 0;
             if (waitMs > 0) {
-                paid = vertx.timer(waitMs);
+                throttleEnded = vertx.timer(waitMs);
             }
             return waitMs;
         }
@@ -257,7 +272,7 @@ public final class MessageHandlers {
      * Counts the messages as delivered, so that a peek cannot bypass the tenant's rate limits. Returns the milliseconds
      * for which the tenant is throttled.
      */
-    private long pay(long tenantId, List<InspectedMessage> messages, long moreBytes) {
+    private long takeDeliveryTokens(long tenantId, List<InspectedMessage> messages, long moreBytes) {
         long bytes = messages.stream()
                 .mapToLong(message -> message.content().remaining())
                 .sum();

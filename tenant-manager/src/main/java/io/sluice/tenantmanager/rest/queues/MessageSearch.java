@@ -14,18 +14,22 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters one batch of a queue's messages by message key, header and text. Each batch is one step of a search. The
- * client sends the cursor with each request, so the node stores nothing between two steps.
+ * Filters one batch of a queue's messages by message key, header and text, for {@link MessageHandlers}. One HTTP
+ * request examines one batch, which is called a <em>step</em> of the search. The client sends the cursor of the last
+ * response with its next request, so the node stores nothing between two steps.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
 final class MessageSearch {
-    /** The maximum number of messages that one step reads. It is below the burst of the smallest plan. */
+    /**
+     * The maximum number of messages that one step reads. They count as deliveries, so it is below the delivery burst
+     * of the smallest plan.
+     */
     static final int STEP_MESSAGES = 250;
     /**
      * Limits the size of one decompressed body. A step also ends once its decompressed bodies together reach this size.
      */
-    static final int MAX_PLAIN_BYTES = 4 << 20;
+    static final int MAX_DECOMPRESSED_BYTES = 4 << 20;
 
     private static final int SHOWN_BODY_BYTES = 64 << 10;
 
@@ -34,7 +38,7 @@ final class MessageSearch {
     private final TextFinder text;
     private int examinedCount;
     private int unreadCount;
-    private long plainBytes;
+    private long decompressedBytes;
 
     /**
      * Creates a search. An empty condition matches every message.
@@ -63,7 +67,8 @@ final class MessageSearch {
             if (matches(message.content())) {
                 found.add(cut(message));
             }
-            if (examinedCount < read.messages().size() && (found.size() == maxCount || plainBytes >= MAX_PLAIN_BYTES)) {
+            if (examinedCount < read.messages().size()
+                    && (found.size() == maxCount || decompressedBytes >= MAX_DECOMPRESSED_BYTES)) {
                 return new PeekedMessages(found, message.place());
             }
         }
@@ -95,7 +100,7 @@ final class MessageSearch {
                 || headers.entrySet().stream().anyMatch(each -> text.isIn(each.getKey() + "=" + each.getValue()))) {
             return true;
         }
-        ByteBuffer body = plainBody(message);
+        ByteBuffer body = uncompressedBody(message);
         unreadCount += body == null ? 1 : 0;
         return body != null && text.isIn(body);
     }
@@ -106,10 +111,10 @@ final class MessageSearch {
     }
 
     /**
-     * Returns the uncompressed body. Returns null if it is too large or damaged, or if a node of an older format has
-     * truncated it.
+     * Returns the uncompressed body. Returns null if it is too large or damaged, or if the shard has sent only its
+     * beginning, as it does until the cluster enables {@code BROKER_PROTOCOLS}.
      */
-    private @Nullable ByteBuffer plainBody(ByteBuffer message) {
+    private @Nullable ByteBuffer uncompressedBody(ByteBuffer message) {
         if (message.limit() < MessageFormat.sizeBytes(message, 0)) {
             return null;
         }
@@ -117,10 +122,10 @@ final class MessageSearch {
             return message.slice(MessageFormat.bodyPosition(message, 0), MessageReader.bodyBytes(message, 0));
         }
         int bytes = MessageFormat.uncompressedBytes(message, 0);
-        if (bytes < 0 || bytes > MAX_PLAIN_BYTES) {
+        if (bytes < 0 || bytes > MAX_DECOMPRESSED_BYTES) {
             return null;
         }
-        plainBytes += bytes;
+        decompressedBytes += bytes;
         try {
             return ByteBuffer.wrap(
                     LZ4Factory.safeInstance().safeDecompressor().decompress(MessageReader.body(message, 0), bytes));
@@ -139,7 +144,7 @@ final class MessageSearch {
     }
 
     /** Returns the number of bytes that decompression has produced. */
-    long plainBytes() {
-        return plainBytes;
+    long decompressedBytes() {
+        return decompressedBytes;
     }
 }

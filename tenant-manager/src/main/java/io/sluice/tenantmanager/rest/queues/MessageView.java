@@ -12,7 +12,10 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Converts a stored message to JSON, with the field names of the WebSocket protocol. */
+/**
+ * Converts a stored message to the JSON that a peek or search returns. The field names are those of the WebSocket
+ * protocol.
+ */
 final class MessageView {
     private MessageView() {}
 

@@ -7,8 +7,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves a tenant's memory for one peek or search. Each step (reading, searching, encoding) is charged before it
- * allocates its bytes. Safe for any thread.
+ * Reserves a tenant's memory for one page of messages that {@link MessageHandlers} serves. The page goes through up to
+ * three steps: reading, searching, and encoding as JSON. Before each step, the reservation is replaced by one for that
+ * step's bytes. If the tenant's memory limit refuses it, the request drops what it has read and waits in the
+ * {@link PageLoan}. Safe for any thread.
  */
 final class PageCharge {
     /** A page ends after 1 MB. Its last partition may add another 1 MB and one message. */
@@ -17,9 +19,10 @@ final class PageCharge {
     /** The copies of a message's content: a string or its base64 encoding, and the response. */
     private static final int TEXT_COPIES = 3;
 
-    /** What an escape adds to a byte. A character of four bytes may become two escapes. */
+    /** The bytes that JSON's escape of a control character adds. */
     private static final int ESCAPE_BYTES = 5;
 
+    /** The bytes that JSON adds to a UTF-8 character of four bytes, which may become two escapes. */
     private static final int PAIR_BYTES = 8;
     private static final int FIRST_OF_FOUR = 0xF0;
     private static final int ENVELOPE_BYTES = 1_024;
@@ -30,7 +33,7 @@ final class PageCharge {
     private @Nullable Runnable release;
     private long refusedBytes;
 
-    /** The memory that {@link #coverRefused} has taken for all steps up to the refused one. */
+    /** The bytes that {@link #reserveRefused} has reserved. They suffice for all steps up to the refused one. */
     private long reservedBytes;
 
     PageCharge(BodyMemory memory, long tenantId, int weight) {
@@ -39,13 +42,16 @@ final class PageCharge {
         this.weight = weight;
     }
 
-    /** Returns the charge for the peek that has the {@link PageLoan}. It charges no tenant, and is never refused. */
+    /**
+     * Returns an instance for the request that has the {@link PageLoan}, and so may exceed the memory limit. It
+     * reserves nothing, and never refuses.
+     */
     static PageCharge onLoan() {
         return new PageCharge((tenantId, weight, bytes) -> () -> {}, /* tenantId= */ 0, /* weight= */ 1);
     }
 
     /** Reserves the memory for reading a page. Returns false if it is not available. */
-    boolean coverRead() {
+    boolean reserveForRead() {
         return reserve(READ_BYTES);
     }
 
@@ -53,7 +59,7 @@ final class PageCharge {
      * Reserves the amount that was refused last, so that a new attempt gets further. Returns false if it is not
      * available.
      */
-    synchronized boolean coverRefused() {
+    synchronized boolean reserveRefused() {
         long bytes = Math.max(READ_BYTES, refusedBytes);
         reservedBytes = reserve(bytes) ? bytes : 0;
         return reservedBytes > 0;
@@ -72,7 +78,7 @@ final class PageCharge {
         if (readBytes == 0 && search == null) {
             return read;
         }
-        if (search != null && !reserve(readBytes + MessageSearch.MAX_PLAIN_BYTES)) {
+        if (search != null && !reserve(readBytes + MessageSearch.MAX_DECOMPRESSED_BYTES)) {
             return null;
         }
         PeekedMessages shown = search == null ? read : search.filter(read, maxCount);
@@ -95,7 +101,7 @@ final class PageCharge {
         return bytes;
     }
 
-    /** Replaces the current reservation with one of this size, unless {@link #coverRefused} has reserved enough. */
+    /** Replaces the current reservation with one of this size, unless {@link #reserveRefused} has reserved enough. */
     private synchronized boolean reserve(long bytes) {
         if (release != null && bytes <= reservedBytes) {
             return true;

@@ -9,11 +9,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs the peeks and searches that do not fit into their tenant's memory, one at a time and in order (docs/adr/0230).
- * The running peek has the <em>loan</em>: the permission to exceed the memory limit.
+ * Keeps a peek or search from waiting forever when its page does not fit into its tenant's memory limit
+ * (docs/adr/0230). Such requests of all tenants queue here in the order of their arrival. The first one has the
+ * <em>loan</em>: the permission to exceed the limit. So the node has at most one page beyond the limits.
  *
- * <p><em>Invariants:</em> a waiting peek buffers no messages. The caller submits at most one peek for each tenant. Safe
- * for any thread.
+ * <p><em>Invariants:</em> a waiting request buffers no messages. {@link MessageHandlers} submits at most one request
+ * for each tenant's clients; requests of operators are not limited. Safe for any thread.
  */
 final class PageLoan {
     private static final long POLL_MS = 100;
@@ -72,7 +73,10 @@ final class PageLoan {
         }
     }
 
-    /** Disconnects the borrower's client if its unread response delays another peek for too long. */
+    /**
+     * Disconnects the client of the request that has the loan, if it has not read its response after {@code maxSendMs}
+     * and another request waits.
+     */
     void watch(Future<?> sent, Runnable disconnect) {
         long timer = vertx.setPeriodic(maxSendMs, fired -> {
             if (isAwaited()) {

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads one page of a queue's messages, from one partition after another. If there are several partitions, a cursor
- * also encodes the partition's number, so that clients page and search as in any other queue.
+ * Reads one page of a queue's messages without consuming them, for {@link MessageHandlers}. It reads one partition
+ * after another until the page is full. If there are several partitions, the cursor for the next page also encodes the
+ * partition's number, so that clients page and search as in any other queue.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -91,7 +92,7 @@ final class PeekWalk implements PageSource {
                 .put("next", shown.next() == 0 ? null : shown.next());
     }
 
-    /** Shows a message of this walk with its position in its partition. */
+    /** Returns the JSON of a message, with its cursor decoded into the partition and the position there. */
     private JsonObject view(InspectedMessage message) {
         QueuePart part = parts.get((int) (message.place() % stride));
         // A delayed message has no position yet, and an unacked one cannot be selected by its position.

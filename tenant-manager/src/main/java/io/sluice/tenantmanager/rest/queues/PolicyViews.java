@@ -17,7 +17,11 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up the policies of queues, and adds them to the queues' JSON in the admin API. */
+/**
+ * Looks up the policies that apply to queues, and adds them to the queues' JSON in the admin API. As in RabbitMQ, a
+ * <em>policy</em> sets options for the queues whose names match its pattern. Policies are stored in the group's data
+ * shard.
+ */
 final class PolicyViews {
     private PolicyViews() {}
 

@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Handles the requests for the statistics of a queue's last hour, and for its bindings. The queue may be defined or
- * temporary.
+ * Handles two requests about one queue, which may be defined or temporary: for its statistics in each minute of the
+ * last hour, and for the bindings that route to it. Both query the data shards.
  */
 public record QueueInsights(ControlState state, DataShards shards) {
     private static final int DEFAULT_LIMIT = 100;
@@ -62,7 +62,10 @@ public record QueueInsights(ControlState state, DataShards shards) {
                                 points(parts))));
     }
 
-    /** Sums the partitions. It leaves out a step that one of them lacks, since the sum would be too low. */
+    /**
+     * Sums the histories of a queue's partitions into one point for each minute. It leaves out a minute that a
+     * partition lacks, since the sum would be too low.
+     */
     static JsonArray points(List<QueuePast> parts) {
         Map<Long, List<QueuePast.Point>> bySteps = new TreeMap<>();
         parts.forEach(part -> part.points()

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/** Handles the requests that start and stop a redrive of dead letters, and that discard selected messages. */
+/**
+ * Handles the requests that start and stop a redrive, and that discard messages selected by their positions. A
+ * <em>redrive</em> moves dead letters back to the queue that they came from, or to another queue.
+ */
 public final class RedriveHandlers {
     private final ControlState state;
     private final ChangeResponder changes;

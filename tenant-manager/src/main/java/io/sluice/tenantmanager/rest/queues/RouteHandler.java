@@ -18,7 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Responds with the queues to which an exchange would route a message. It publishes nothing. */
+/**
+ * Handles the request that tests an exchange's routing: it responds with the queues that a message with the given
+ * routing key and headers would reach. It publishes nothing.
+ */
 public record RouteHandler(ControlState state, AdmissionControl admission, DataShards shards) {
     private static final long SHARD_TIMEOUT_MS = 5_000;
     private static final int VISITS_PER_OPERATION = 20;

@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Handles the requests that delete and undelete a subscription. The deletion has a grace period where that is possible.
+ * Handles the requests that delete and undelete a subscription. The deletion is <em>soft</em> where possible: the
+ * subscription and its backlog are kept for a grace period, in which they can be undeleted. The shards are first
+ * queried for the backlog's size (a <em>survey</em>). If it cannot be kept, the deletion is permanent and has a
+ * warning, or is refused if the request names {@code keepMs}.
  */
 record SubscriptionDeletion(ControlService control, ChangeResponder changes, Surveys surveys) {
 
@@ -104,7 +107,7 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
             refuse(request, drop);
             return;
         } else if (found.stream().anyMatch(part -> part.nextId() == 0)) {
-            // The deletion would skip that partition, since it deletes only subscriptions below the id.
+            // The command deletes only subscriptions with ids below nextId, so it would skip that partition.
             request.refuse(Problem.unavailable("a partition of the queue is being created or moved: try again"));
             return;
         }
@@ -174,8 +177,9 @@ record SubscriptionDeletion(ControlService control, ChangeResponder changes, Sur
     }
 
     /**
-     * Undeletes the deletion with the request's id, or else the last one of that name. It prefers deletions from the
-     * current queue, and among them those that may have messages.
+     * Undeletes the soft-deleted subscription with the request's id, or else the last one of that name. It prefers
+     * those of the current queue to those of an earlier queue with the same name, and then those that may have
+     * messages.
      */
     void undelete(Request request) {
         TenantRecord tenant = request.tenant(control.state());

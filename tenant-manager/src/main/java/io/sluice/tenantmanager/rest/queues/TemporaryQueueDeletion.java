@@ -29,9 +29,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Deletes a temporary queue with a grace period. Such a queue cannot be soft-deleted under its id, because the next
- * queue of its name gets the same id. So it is first turned into a defined queue, which is then soft-deleted. A failure
- * in between leaves a defined queue with all messages.
+ * Handles the request that deletes a <em>temporary queue</em>: one that a client has created, and that has no
+ * definition in the control shard. Where possible the deletion is soft, so that the queue can be undeleted during a
+ * grace period.
+ *
+ * <p>A temporary queue's id is derived from its name, so a soft-deleted one would collide with the next queue of that
+ * name. It is therefore first turned into a defined queue, which is then soft-deleted. A failure in between leaves a
+ * defined queue with all messages.
  *
  * @param forGood deletes a temporary queue permanently
  */
@@ -64,8 +68,9 @@ public record TemporaryQueueDeletion(
     }
 
     /**
-     * Returns the queue's survey if it should get a grace period. An empty queue gets none, since a client can declare
-     * it again. Nor does an exclusive queue, which no other client may read, or the default dead-letter queue.
+     * Returns the queue's size and options if it should get a grace period. An empty queue gets none, since a client
+     * can declare it again. Nor does an exclusive queue, which no other client may read, the default dead-letter queue,
+     * or a queue of a quarantined group.
      */
     private Future<Optional<QueueSurvey.Surveyed>> worthKeeping(GroupRecord group, String name) {
         return TemporaryQueueLookup.find(control.state(), shards, group, name)

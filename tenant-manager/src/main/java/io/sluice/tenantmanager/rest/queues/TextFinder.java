@@ -7,8 +7,9 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Searches for a text, ignoring case. It takes linear time (Knuth, Morris and Pratt), since a tenant chooses both texts
- * and is charged by the byte. Immutable.
+ * Searches messages for a text, ignoring case, for {@link MessageSearch}. A tenant chooses both the text and the
+ * messages, and its rate limit counts only their bytes. So the search must take linear time, and uses the algorithm of
+ * Knuth, Morris and Pratt. Immutable.
  */
 final class TextFinder {
     private static final int CHUNK_CHARS = 1_024;

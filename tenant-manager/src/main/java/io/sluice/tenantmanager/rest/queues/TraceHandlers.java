@@ -17,7 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Shows the recent events of a queue's messages, and follows them into the other queues of its group. */
+/**
+ * Handles the request that traces messages by id or message key. It responds with the recent events that the nodes have
+ * recorded for those messages in one queue, and in the other queues of its group that they reached. A tenant's client
+ * sees only the queues that it may consume from.
+ */
 public final class TraceHandlers {
     private final ControlState state;
     private final TraceList traces;

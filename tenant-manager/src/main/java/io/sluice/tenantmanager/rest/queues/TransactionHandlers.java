@@ -19,12 +19,17 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Lists and aborts the unfinished transactions of Kafka's clients in a queue group. */
+/** Handles the requests that list and abort the unfinished Kafka transactions in a queue group. */
 public record TransactionHandlers(ControlState state, ChangeResponder changes, DataShards shards) {
     private static final int DEFAULT_LIMIT = 100;
     private static final Pattern CURSOR = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})(?:-([0-9]{1,9}))?");
 
-    /** @param left see {@link TransactionPage#unfinishedLeft} */
+    /**
+     * The decoded cursor of the list.
+     *
+     * @param left how many more transactions to list; it ends the paging while new transactions keep beginning. See
+     *     {@link TransactionPage#unfinishedLeft}
+     */
     private record ListPlace(TransactionPage.Cursor cursor, int left) {}
 
     public void addTo(Map<String, Consumer<Request>> handlers) {

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Serves a vhost's policies in RabbitMQ's management API. Changes are checked and audited like those of the admin API.
+ * Serves the policy routes of RabbitMQ's management API, which Sluice imitates; a vhost is one of the tenant's queue
+ * groups. Changes are checked and audited like those of Sluice's own admin API.
  */
 record ManagedPolicies(DataShards shards, ChangeResponder changes) {
 

@@ -26,8 +26,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Serves the queue routes of RabbitMQ's management API. It finds defined and temporary queues, and queries their shards
- * for statistics and policies.
+ * Serves the queue routes of RabbitMQ's management API, which Sluice imitates for autoscalers and monitors; a vhost is
+ * one of the tenant's queue groups. It finds the defined queues in the control state and the temporary (client-created)
+ * ones in the data shards, and queries the shards for statistics and policies. A list takes tokens of the tenant's
+ * operations rate in proportion to its work.
  */
 record ManagedQueues(DataShards shards, Admission admission) {
     /** The maximum number of queues in one query, since each query blocks its shard briefly. */
@@ -36,6 +38,7 @@ record ManagedQueues(DataShards shards, Admission admission) {
     private static final int SEARCHED_PER_OPERATION = 10;
     private static final int STEPS_PER_OPERATION = 10_000;
 
+    /** Serves the aliveness test: it succeeds if the shard of the vhost's group responds. */
     Future<?> probe(ManagementCall call) {
         GroupRecord group = call.group();
         return call.await(group, shards.stats(group.shard(), List.of()))

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** One request of a tenant to RabbitMQ's management API, with the lookups that its handlers share. */
+/**
+ * One request of a tenant to Sluice's imitation of RabbitMQ's management API, with the lookups that its handlers share.
+ * A vhost is one of the tenant's queue groups. Operators cannot use this API, because it shows a single tenant.
+ */
 record ManagementCall(Request request, TenantRecord tenant, ControlState state) {
 
     static ManagementCall of(Request request, ControlState state) {

@@ -22,7 +22,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Adds the routes of RabbitMQ's management API under {@code /api/}. Authentication, charges and errors are those of the
+ * Serves a part of RabbitMQ's management API under {@code /api/}, so that autoscalers, monitors and frameworks written
+ * for RabbitMQ work with a tenant's API key. Authentication, limits and the format of errors are those of Sluice's own
  * admin API. Safe for any thread.
  */
 public final class ManagementRoutes {
@@ -70,8 +71,8 @@ public final class ManagementRoutes {
     }
 
     private static void prepare(RoutingContext ctx) {
-        // RabbitMQ reads every body as JSON. The decoder of forms would also allocate memory that is charged to no
-        // tenant.
+        // RabbitMQ reads every body as JSON. Vert.x would also decode a form in memory that counts towards no tenant's
+        // limit.
         ctx.request().headers().set("Content-Type", "application/json");
         // .NET sends its password only after this challenge.
         ctx.addHeadersEndHandler(end -> {

@@ -9,7 +9,9 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * The name filter and the page that a request for RabbitMQ's queue list selects.
+ * The query parameters of a queue list in RabbitMQ's management API: a name filter and a page. {@link ManagedQueues}
+ * uses it to select the queues, and to write the JSON around them. The filter may be a tenant's regular expression, so
+ * its work is estimated beforehand, in <em>steps</em>.
  *
  * @param page the page's number, starting at 1; 0 for a plain array of all queues
  * @param stepsPerChar the filter's maximum number of matching steps for each character of a name

@@ -23,10 +23,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A queue as RabbitMQ's management API shows it. Exactly one of {@code defined} and {@code local} is set. */
+/**
+ * A Sluice queue as RabbitMQ's management API shows it. Exactly one of {@code defined} and {@code local} is set.
+ *
+ * @param name the name that the AMQP client gave the queue, which may differ from Sluice's own
+ * @param defined the queue's definition in the control state
+ * @param local the shard's description of a temporary queue, which has no definition
+ */
 record RabbitQueue(
         GroupRecord group, String name, @Nullable QueueRecord defined, LocalsPage.@Nullable TemporaryQueueRow local) {
-    /** Arguments whose text may look like a number or a boolean. */
+    /** The arguments that are always strings, even if their text looks like a number or a boolean. */
     private static final Set<String> NAMES = Set.of("x-dead-letter-exchange", "x-dead-letter-routing-key");
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
@@ -106,6 +112,7 @@ record RabbitQueue(
         }
     }
 
+    /** Returns the arguments with which an AMQP client declared the queue. They are stored in one of its labels. */
     private static Map<String, String> noteOf(QueueRecord queue) {
         try {
             return TextMap.parse(queue.labels().getOrDefault(RabbitArguments.LABEL, ""))

@@ -23,7 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the field {@code assume} of a dry run, which lists other changes that the dry run treats as already made. */
+/**
+ * Reads the field {@code assume} from the body of a dry run. The field lists other changes that the dry run treats as
+ * already made. {@code sluice apply} needs this to preview a series of requests, in which each one depends on earlier
+ * ones that have not run.
+ */
 public final class AssumptionBodies {
     private static final String FIELD = "assume";
 

@@ -10,7 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authenticated sender of a request: an operator or a tenant.
+ * Who has sent a request of the admin API: an operator, who administers the cluster, or a client of one tenant.
+ * {@code Access} authenticates the caller and stores it in the routing context.
  *
  * @param tenant the principal of the tenant's API key or JWT; null for an operator
  * @param role the operator's role; null for a tenant
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param permissions the permissions that a JWT has in the tenant
  */
 public record Caller(@Nullable Principal tenant, @Nullable OperatorRole role, String name, List<String> permissions) {
+    /** The caller that has sent the admin token. */
     public static final Caller OPERATOR = operator(Requester.ADMIN, OperatorRole.ADMIN);
 
     private static final String KEY = "sluice.caller";

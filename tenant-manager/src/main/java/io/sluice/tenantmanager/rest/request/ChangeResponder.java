@@ -30,8 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs a request's change through {@link ChangeRequests}, and sends the HTTP response. It responds once the data
- * shards have confirmed the change, or with 202 if they take too long.
+ * Performs the change that a request of the admin API asks for, and sends the HTTP response. Handlers build the
+ * command; this class passes it to {@link ChangeRequests} with the request's options, such as {@code dryRun} and
+ * {@code safe}, and converts refusals and failures to errors.
+ *
+ * <p>A control command is first committed in the control shard. It is <em>confirmed</em> once the affected data shards
+ * have applied it too. The response waits for that, and has status 202 if it takes too long.
  */
 public final class ChangeResponder {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeResponder.class);
@@ -73,6 +77,8 @@ public final class ChangeResponder {
     }
 
     /**
+     * Performs the command, and lets the caller turn a confirmed change into an error.
+     *
      * @param flaw called once the shards have confirmed the change; returns an error if the change had no effect after
      *     all, and otherwise null
      */
@@ -96,7 +102,7 @@ public final class ChangeResponder {
         });
     }
 
-    /** Responds to a request that repeats the current state, and so needs no command. */
+    /** Responds to a request that asks for what is already the case, and so needs no command. */
     public void unchanged(Request request, int status, JsonObject view) {
         Done nothing = new Done(/* created= */ false, null, List.of(), List.of(), /* index= */ 0);
         if (request.dryRun()) {
@@ -108,8 +114,8 @@ public final class ChangeResponder {
     }
 
     /**
-     * Performs a command whose success must mean that it is effective. It always waits for the shards, and responds
-     * with 503 in place of 202.
+     * Performs a command for which the client must not take 202 as success. It ignores {@code Prefer: respond-async},
+     * and responds with 503 if the shards do not confirm the change in time.
      */
     public void runToTheEnd(Request request, ControlCommand command, Function<Done, JsonObject> view) {
         then(request, ChangeOrder.of(command), ChangeRequests.CONFIRM_WAIT_MS, outcome -> {
@@ -130,9 +136,9 @@ public final class ChangeResponder {
     }
 
     /**
-     * Performs the change. It responds only to a refusal, a failure or a dry run.
+     * Performs the change. This method sends the response for a refusal, a failure or a dry run.
      *
-     * @param made continues after the change, and sends the response
+     * @param made called in all other cases, after the change; it must send the response
      */
     public void then(Request request, ChangeOrder order, Consumer<Outcome> made) {
         then(request, order, request.asynchronous() ? 1 : ChangeRequests.CONFIRM_WAIT_MS, made);
@@ -182,14 +188,17 @@ public final class ChangeResponder {
                 assumed);
     }
 
-    /** Performs one step of a request, with other options than the request's own. Sends no response. */
+    /**
+     * Performs one of several changes that a request needs, with these options instead of the request's own. Sends no
+     * response.
+     */
     public Future<Outcome> perform(Request request, ChangeOrder order, PerformOptions options) {
         return changes.perform(order, request.requester(), options);
     }
 
     /**
-     * Adds to the response the change's consequences, the items in use that it affected, and the nodes that have not
-     * confirmed it.
+     * Adds three lists to the response, unless they are empty: the change's consequences, such as dropped messages; the
+     * items in use that it affected; and the nodes that have not confirmed it.
      */
     public static JsonObject withConsequences(JsonObject answer, Outcome outcome) {
         if (!outcome.unconfirmedNodes().isEmpty()) {

@@ -9,10 +9,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates the secrets that the response to one request shows. They are derived from the cluster secret, the caller's
- * credential, the request and its <em>retry token</em>. So every node generates the same secrets for a repetition, and
- * can show them again although only their hashes are stored. A request without a retry token gets a random one, which
- * its caller learns only if the outcome is unknown.
+ * Generates the secrets of new API keys and operator tokens for one request, in such a way that a retry gets the same
+ * ones. The cluster normally stores only a secret's hash, so a lost response would otherwise lose the secret.
+ *
+ * <p>A secret is derived from the cluster secret, the caller's credential, the request, and a <em>retry token</em>: a
+ * random value in the header {@link #HEADER}. So any node generates the same secret for the same request and token. A
+ * request without the header gets a random token, which is sent to the caller only if the outcome is unknown.
  *
  * <p><em>Confined to:</em> one request.
  */
@@ -53,7 +55,7 @@ public final class GeneratedSecrets {
         this.requestHash = HexFormat.of().formatHex(KeyMaterial.hash(parts));
     }
 
-    /** Returns null unless the request has generated a secret. */
+    /** Returns the instance that has generated a secret for this request, or null. */
     static @Nullable GeneratedSecrets of(Request request) {
         return request.ctx().get(IN_CONTEXT);
     }

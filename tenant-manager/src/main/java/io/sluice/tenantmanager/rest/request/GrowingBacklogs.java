@@ -20,11 +20,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a queue whose backlog grows, and the cause. It queries the shards in the background, only when a finding is
- * requested, and returns the result of the previous query. Safe for any thread.
+ * Finds a queue whose backlog grows, and the likely cause, for the console's overview. The result is a {@link Finding}:
+ * the most important problem to show. A call never waits for the shards. It returns a tenant's cached result, and
+ * starts a query in the background if that is missing or older than five seconds. Safe for any thread.
  */
 public final class GrowingBacklogs {
-    /** A backlog that is smaller than this, or younger than {@link #MIN_AGE_MS}, counts as a burst. */
+    /**
+     * A backlog that is smaller than this, or younger than {@link #MIN_AGE_MS}, is taken for a short burst and not
+     * reported.
+     */
     private static final int MIN_MESSAGES = 100;
 
     private static final long MIN_AGE_MS = 5_000;

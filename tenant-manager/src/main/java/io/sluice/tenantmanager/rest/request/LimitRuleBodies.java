@@ -18,7 +18,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a tenant's limit rules from and to JSON. It also checks what the schema cannot express. */
+/**
+ * Converts a tenant's limit rules from and to JSON, and makes the checks that the OpenAPI schema cannot express. A
+ * <em>limit rule</em> adds to the tenant's own limits: it limits one queue group, queue or API key, or only reports
+ * when a value is exceeded.
+ */
 public final class LimitRuleBodies {
     public static final String FIELD = "limitRules";
 
@@ -51,8 +55,10 @@ public final class LimitRuleBodies {
     }
 
     /**
-     * Returns the rules in the body of a tenant's PUT. Returns null if it neither sets nor removes rules, so that the
-     * request works in older format versions.
+     * Returns the rules in the body of a tenant's PUT. Returns null if the body neither sets nor removes rules, so that
+     * the request also works in a cluster that has not enabled limit rules yet.
+     *
+     * @param exact whether the body is the whole definition, so that rules that it omits are removed
      */
     public static @Nullable List<LimitRule> declared(JsonObject body, @Nullable TenantRecord before, boolean exact) {
         List<LimitRule> rules = patch("", body, false).set();
@@ -72,6 +78,7 @@ public final class LimitRuleBodies {
         return rules.stream().filter(rule -> !rule.hasEnded(nowMs)).collect(Collectors.toSet());
     }
 
+    /** Returns the command that sets the body's rules that have a value, and removes those that have none. */
     public static LimitCommand.PatchRules patch(String tenant, JsonObject body, boolean byTenant) {
         List<LimitRule> set = new ArrayList<>();
         List<LimitRule> remove = new ArrayList<>();

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the JSON of a partitioned queue: its summed statistics, a row for each partition, and the hot partition if
- * there is one.
+ * Builds the admin API's JSON of a partitioned queue: its summed statistics, a row for each partition, and the
+ * <em>hot</em> partition if there is one. A partition is hot if it has far more waiting or incoming messages than the
+ * others.
  */
 public final class PartitionViews {
     /** A partition is hot if its backlog or its incoming rate exceeds the mean of the others by this factor. */
@@ -49,7 +50,7 @@ public final class PartitionViews {
         return sums(view, parts, found).put("partitionFigures", Views.array(parts, part -> {
             Report report = found.get(part.queue().id());
             JsonObject row = Views.withInForce(row(part, report), options, report);
-            // Only the later partitions of a queue from before format 4 differ.
+            // Keep inForce only where it differs: in partitions added to a queue created before format version 4.
             row.getMap().remove("inForce", view.getValue("inForce"));
             return row;
         }));

@@ -5,17 +5,20 @@ import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.Locale;
 
-/** How much attention a queue in a list needs. The constants are in the order of {@code sort=activity}. */
+/**
+ * How much attention a queue needs, as the field {@code activity} in the admin API's queue lists shows it. The
+ * constants are in the order of {@code sort=activity}, the most urgent first.
+ */
 enum QueueActivity {
     /** The queue or one of its subscriptions is stuck, or its group has stopped after an error. */
     STUCK,
     /** The queue has no statistics, so it may be stuck too. */
     UNKNOWN,
-    /** Messages wait, are scheduled, prepared or unacked, arrive or leave. */
+    /** The queue has waiting, scheduled, prepared or unacked messages, or messages are arriving or leaving. */
     BUSY,
     IDLE;
 
-    /** The name of the row's field, of the filter and of the order. */
+    /** The name of the field in a queue's row, of the query parameter that filters by it, and of the sort order. */
     static final String FIELD = "activity";
 
     /** Orders rows by their activity, and then by their load. The console orders a tenant's queues in the same way. */
@@ -25,7 +28,11 @@ enum QueueActivity {
 
     private static final int TRAFFIC_SECONDS = 60;
 
-    /** @param stuck whether the leader has found a partition of the queue stuck */
+    /**
+     * Classifies a queue by its row in the list.
+     *
+     * @param stuck whether a shard's leader reports a partition of the queue as stuck
+     */
     static QueueActivity of(JsonObject row, boolean stuck) {
         if (stuck || row.getBoolean("stopped", false)) {
             return STUCK;

@@ -24,8 +24,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Lists defined and temporary queues with their statistics: one tenant's queues a page at a time, or the best matches
- * of a search among all tenants.
+ * Handles the requests that list queues with their statistics: one tenant's queues a page at a time ({@link #list}), or
+ * the best matches among all tenants ({@link #search}). <em>Defined</em> queues come from the control state.
+ * <em>Temporary</em> queues, which clients create, exist only in the data shards, where a {@link TemporaryQueueWalk}
+ * finds them. A <em>row</em> is the JSON of one queue.
  */
 public final class QueueList {
     private static final int DEFAULT_LIMIT = 100;
@@ -193,8 +195,9 @@ public final class QueueList {
     }
 
     /**
-     * Charges a tenant one operation for each further queue, as a request for that queue alone would cost. The
-     * request's own charge covers the first queue.
+     * Takes tokens of a tenant's operations rate for a request that has read many items. The request has already taken
+     * one token, and each further queue takes another, as a request for that queue alone would. Operators are not
+     * limited.
      */
     public void charge(Caller caller, int furtherQueues) {
         Principal key = caller.tenant();
@@ -204,8 +207,8 @@ public final class QueueList {
     }
 
     /**
-     * Returns the queues' statistics. It skips the shards that have not responded to the walk, so as not to wait for
-     * them twice.
+     * Returns the queues' statistics by queue id. It skips the shards that did not respond to the search for temporary
+     * queues, so as not to wait for them twice.
      */
     private Future<Map<Long, Report>> figures(List<QueuePath> page, TemporaryQueueWalk walk) {
         return figures(

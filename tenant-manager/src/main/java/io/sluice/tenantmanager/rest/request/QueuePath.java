@@ -14,9 +14,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A queue with its tenant and group, as a request's path names it.
+ * A queue with its tenant and queue group, as the URL path of an admin API request names it.
  *
- * @param groupAddress the group's name in the path, which may name one partition
+ * @param groupAddress the group's name in the path: {@code orders} for all partitions of the queue, or {@code orders~3}
+ *     for one
  */
 public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue, String groupAddress) {
     QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queue) {
@@ -42,8 +43,8 @@ public record QueuePath(TenantRecord tenant, GroupRecord group, QueueRecord queu
     }
 
     /**
-     * Returns the path of a temporary queue, for reading only. Its record has no options other than queue type and
-     * alias.
+     * Returns an instance for a temporary queue, which a client has created and the control state does not have. Use it
+     * only for reading: its {@link QueueRecord} is made up, and has no options other than queue type and alias.
      */
     public static QueuePath ofTemporary(TenantRecord tenant, GroupRecord group, LocalsPage.TemporaryQueueRow row) {
         GroupForm form = row.form().equals(GroupForm.TOPIC.label()) ? GroupForm.TOPIC : GroupForm.WORK;

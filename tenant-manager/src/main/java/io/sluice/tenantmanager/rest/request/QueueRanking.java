@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters and sorts queues by their statistics, for one request. It reads the statistics in batches and keeps only the
- * first rows, so its memory does not grow with the number of queues.
+ * Filters and sorts queues by their statistics, for one search of {@link QueueList}. It reads the statistics in batches
+ * and keeps only the best {@code limit} rows, so it never has the statistics of all queues in memory.
  *
- * <p><em>Invariants:</em> equal rows stay in the given order. A shard that has not responded gets no further query.
- * <em>Confined to:</em> one thread at a time.
+ * <p><em>Invariants:</em> equal rows stay in the given order. A shard that has not responded is <em>silent</em>, and
+ * gets no further query. <em>Confined to:</em> one thread at a time.
  */
 final class QueueRanking {
     private static final int BATCH_COUNT = 2_000;
@@ -47,7 +47,11 @@ final class QueueRanking {
         return activity != null || !sort.equals("queue");
     }
 
-    /** Completes with the first rows. */
+    /**
+     * Returns the best rows in the requested order.
+     *
+     * @param knownSilent the shards that have already failed to respond to this request
+     */
     Future<List<JsonObject>> rank(List<QueuePath> queues, Set<Integer> knownSilent) {
         silentShards.addAll(knownSilent);
         Future<?> done = Future.succeededFuture();

@@ -111,8 +111,8 @@ public record Request(RoutingContext ctx) {
     }
 
     /**
-     * Sets the header {@code Age}, which states for how long this node's state may have been out of date. An age of 0
-     * sets no header.
+     * Sets the header {@code Age}, which states for how many seconds this node's copy of the control state may have
+     * been out of date. An age of 0 sets no header.
      */
     public void age(long ageMs) {
         if (ageMs > 0) {
@@ -131,8 +131,8 @@ public record Request(RoutingContext ctx) {
     }
 
     /**
-     * Builds the response off the event loop, and sends it. Completes once the client's socket has taken it, or is
-     * closed.
+     * Builds the response off the event loop, and sends it. The future completes once the response is written to the
+     * socket, or the socket is closed.
      */
     public Future<Void> answer(int status, Supplier<JsonObject> body) {
         return offLoop(() -> encoded(body.get())).onFailure(this::fail).compose(bytes -> answer(status, bytes));
@@ -159,8 +159,8 @@ public record Request(RoutingContext ctx) {
     }
 
     /**
-     * Sends encoded JSON as it is. Shard numbers are not removed, so it must contain nothing that the caller may not
-     * see.
+     * Sends encoded JSON as it is. Unlike the other overloads, it does not remove shard numbers for a tenant, so the
+     * body must contain nothing that the caller may not see.
      */
     public Future<Void> answer(int status, Buffer body) {
         // A secret that is shown only once must not stay in a cache.

@@ -28,8 +28,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts request bodies that have passed the schema into the parts of control commands: limits, groups, queues and
- * API keys. It also checks what the schema cannot express. Each instance serves one request.
+ * Converts JSON bodies of the admin API into the parts of control commands: limits, groups, queues and API keys. The
+ * bodies have passed their OpenAPI schema; this class makes the remaining checks, and throws {@link Declined} if one
+ * fails. A parameter {@code field} is the body's position in the request, for error texts. Each instance serves one
+ * request, and collects the secrets that it generates for new API keys.
  */
 public final class RequestReader {
     private final KeyMaterial material;
@@ -48,8 +50,8 @@ public final class RequestReader {
     }
 
     /**
-     * Returns the secrets that were generated while reading, by the name of the API key. The response shows a secret
-     * only if the stored key has it.
+     * Returns the secrets that were generated while reading, by the name of the API key. A key that already existed
+     * keeps its own secret, so the caller must check before it shows one of these.
      */
     public Map<String, String> keys() {
         return keys;
@@ -123,7 +125,7 @@ public final class RequestReader {
         String label = body.getString("storage");
         GroupStorage storage = label == null ? null : GroupStorage.valueOf(label.toUpperCase(Locale.ROOT));
         if (!"transient".equals(form)) {
-            // Older formats have no such field, and all their groups are on disk.
+            // A cluster that has not enabled MEMORY_GROUPS cannot store this field, and has all groups on disk.
             boolean implied = storage == GroupStorage.DISK && !FormatFeature.MEMORY_GROUPS.isIn(version);
             return new GroupSpec(name, form == null ? null : GroupForm.ofLabel(form), queues, implied ? null : storage);
         }

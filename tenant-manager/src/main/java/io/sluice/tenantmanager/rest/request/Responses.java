@@ -7,12 +7,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 
 /**
- * Writes responses on the event loop of their connection, as the listener for clients requires. Safe for any thread.
+ * Writes an HTTP response on the event loop of its connection. Handlers run on worker threads, but the server's
+ * listener requires that a connection is written only from its own event loop. Safe for any thread.
  */
 public final class Responses {
     private Responses() {}
 
-    /** Completes once the client's socket has taken the response, or is closed. */
+    /** Sends the response. The future completes once it is written to the socket, or the socket is closed. */
     public static Future<Void> end(RoutingContext ctx, int status, String type, Buffer body) {
         Context loop = VertxRuntime.contextOf(ctx.request());
         if (VertxRuntime.isOnEventLoop(loop)) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the warning for a request that gives a stream a {@code maxAgeMs} while the default {@code maxMessages} still
- * applies.
+ * applies. The caller probably expects messages to stay for that time, but the limit on their number may drop them
+ * earlier.
  */
 final class RetentionWarning {
     private static final int MAX_NAMED = 5;

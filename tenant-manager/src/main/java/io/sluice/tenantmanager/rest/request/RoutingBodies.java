@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Reads exchanges, bindings and policies from bodies that have passed the schema. */
+/**
+ * Reads exchanges, bindings and policies (as in RabbitMQ) from JSON bodies of the admin API that have passed their
+ * OpenAPI schema.
+ */
 public final class RoutingBodies {
     private RoutingBodies() {}
 

@@ -16,8 +16,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Searches the temporary queues of several groups, which are stored only in the groups' data shards. It requests one
- * page at a time, since each query blocks a shard briefly.
+ * Finds the matching temporary queues in several queue groups, for {@link QueueList}. A <em>temporary queue</em> is
+ * created by a client and stored only in its group's data shard, so the shards must be queried. It requests one page at
+ * a time, since each query blocks a shard briefly. A shard that fails to respond is <em>silent</em>, and gets no
+ * further query.
  *
  * <p><em>Confined to:</em> one thread at a time.
  */
@@ -44,14 +46,20 @@ public final class TemporaryQueueWalk {
         this.maxCount = maxCount;
     }
 
-    /** Adds the queues of a group whose names follow {@code after}. */
+    /**
+     * Adds a group to search, from the first queue whose name follows {@code after}. A group that is not ready is
+     * skipped.
+     */
     void add(TenantRecord tenant, GroupRecord group, String after) {
         if (group.ready()) {
             waiting.add(new Start(tenant, group, after));
         }
     }
 
-    /** Returns the first matches, in the order in which their groups were added. The future never fails. */
+    /**
+     * Returns the matches, in the order in which their groups were added. It stops after the page that reaches
+     * {@code maxCount}, so there may be more than that. The future never fails.
+     */
     Future<List<QueuePath>> run() {
         proceed();
         return done.future();
@@ -111,7 +119,7 @@ public final class TemporaryQueueWalk {
         return silent.isEmpty() && examinedCount < MAX_EXAMINED;
     }
 
-    /** Returns the number of operations that a tenant is charged for the search. */
+    /** Returns how many tokens of the tenant's operations rate the search takes. */
     int operationCount() {
         return queryCount + examinedCount / EXAMINED_PER_OPERATION;
     }

@@ -45,11 +45,16 @@ import org.jspecify.annotations.Nullable;
 public final class Views {
     private static final double HUNDREDTHS = 100;
 
-    /** Later options are shown only if set: a script that sends all options back must work during an upgrade. */
+    /**
+     * Options of later format versions are shown only if they are set. A script may send the response back as a
+     * request, and a cluster in the middle of an upgrade would refuse an option that it has not enabled yet.
+     */
     private static final int ALWAYS_SHOWN_VERSION = 2;
 
     /**
-     * A statistic that the shard reports as 0 or 1, from format version 5 on. It determines the field {@code inForce}.
+     * The statistic by which a shard reports, as 0 or 1, whether a queue was created before the cluster enabled format
+     * version 4. Such a queue has other defaults for some options, which the field {@code inForce} shows. Shards report
+     * it once format version 5 is enabled.
      */
     private static final String MADE_BEFORE_FORMAT_4 = "madeBeforeFormat4";
 
@@ -83,8 +88,8 @@ public final class Views {
     }
 
     /**
-     * Adds the owner and the contact only if they are set: a script that sends the response back must work during an
-     * upgrade.
+     * Adds the owner and the contact only if they are set. A script may send the response back as a request, and a
+     * cluster in the middle of an upgrade may not accept these fields yet.
      */
     public static JsonObject withOwnership(JsonObject view, TenantRecord tenant) {
         if (!tenant.owner().isEmpty()) {
@@ -308,7 +313,10 @@ public final class Views {
         return array;
     }
 
-    /** Removes all shard numbers from a response, because they would reveal something about other tenants. */
+    /**
+     * Removes all shard numbers from a response to a tenant, because the choice of shard reveals something about the
+     * other tenants.
+     */
     static void hidePlacement(JsonObject json) {
         // A message may have a header of that name, which is text.
         if (json.getValue("shard") instanceof Number) {

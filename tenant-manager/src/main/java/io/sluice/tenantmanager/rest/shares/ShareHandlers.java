@@ -34,11 +34,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists and changes the offers and links of a tenant. */
+/**
+ * Handles the requests by which tenants share streams. A stream's owner makes an <em>offer</em> to another tenant, the
+ * reader. The reader accepts it by creating a <em>link</em>, which continuously copies the stream's messages into one
+ * of the reader's queues.
+ *
+ * @param running collects the status of links from the nodes that run them
+ */
 public record ShareHandlers(ControlState state, ChangeResponder changes, DataShards shards, LinkList running) {
     /**
-     * Limits the list of received offers, since every other tenant may make some. An offer that is not listed can still
-     * be accepted.
+     * Limits the list of offers that a tenant has received, since every other tenant may make some. An offer that is
+     * not listed can still be accepted.
      */
     private static final int MAX_RECEIVED = 1_000;
 
@@ -164,7 +170,10 @@ public record ShareHandlers(ControlState state, ChangeResponder changes, DataSha
         }
     }
 
-    /** Looks up the offsets of a stream, and passes them on. Passes null on if the parts are not those of a stream. */
+    /**
+     * Looks up the first and next offset of each partition of a stream, and calls {@code next} with them. It calls it
+     * with null if the queue does not exist or is not a stream.
+     */
     private void withExtent(Request request, List<QueuePart> parts, Consumer<ShareCommand.@Nullable Extent> next) {
         if (parts.isEmpty() || parts.get(0).queue().form() != GroupForm.STREAM) {
             next.accept(null);

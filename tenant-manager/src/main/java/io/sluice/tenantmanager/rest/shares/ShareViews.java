@@ -14,8 +14,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Converts offers and links to JSON. The owner of an offer sees the progress of its link, but nothing of the reader's
- * queues or limits.
+ * Converts offers and links to JSON for {@link ShareHandlers}. An <em>offer</em> lets another tenant, the reader, read
+ * a stream; the reader's <em>link</em> copies that stream into one of its queues. The owner of an offer sees the
+ * progress of the link, but nothing of the reader's queues or limits.
  *
  * @param statuses the statuses of the links, by link id
  */

@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a tenant's definition does not change its plan, limits or other settings. The definition may repeat them,
- * but only operators may change them.
+ * Checks that the <em>definition</em> that a tenant uploads (the document with its groups, queues and API keys) does
+ * not change its plan, limits, weight, display name or compression. Only operators may change those. The document may
+ * repeat their current values, so that a tenant can download it, edit it and send it back.
  */
 final class DefinitionSettings {
     private DefinitionSettings() {}

@@ -27,8 +27,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the requests that report, pause and resume the expiry of a tenant's messages. A pause is called an expiry
- * hold. This class also adds the report and an optional pause to the requests that resume or undelete a tenant.
+ * Handles the requests that report, pause and resume the expiry (TTL) of a tenant's messages. A pause is called an
+ * <em>expiry hold</em>. It lets consumers catch up after a time in which they could not consume, before the overdue
+ * messages are dropped. For that reason, this class also adds the report and an optional pause to the requests that
+ * resume or undelete a tenant.
  */
 public final class ExpiryHandlers {
     private final ControlState state;

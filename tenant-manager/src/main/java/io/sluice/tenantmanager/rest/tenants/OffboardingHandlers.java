@@ -34,7 +34,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Protects, deletes, undeletes and purges tenants. */
+/**
+ * Handles the requests that delete, undelete and purge tenants, and that protect a tenant from deletion. A deleted
+ * tenant is kept for a grace period ({@code keepMs}), in which it can be undeleted. To <em>purge</em> it removes its
+ * data for good and leaves a <em>receipt</em>. If the nodes lack the disk space or heap to keep deleted tenants, some
+ * are purged early, but never one whose grace period the operator has chosen.
+ */
 public final class OffboardingHandlers {
 
     private final ControlService control;
@@ -79,7 +84,7 @@ public final class OffboardingHandlers {
             return;
         }
         long keepMs = purge ? 0 : request.longParameter("keepMs", Offboarding.DEFAULT_KEEP_MS);
-        // The control log decides whether the tenant exists, since this replica may lag.
+        // The control shard decides whether the tenant exists, since this node's copy of its state may lag.
         Future<Optional<TenantContents>> counted =
                 known == null ? Future.succeededFuture(Optional.empty()) : counter.count(known);
         counted.onSuccess(contents -> {
@@ -94,8 +99,10 @@ public final class OffboardingHandlers {
     }
 
     /**
-     * Returns the command for a deletion without a capacity check. A grace period that the operator has chosen still
-     * needs its {@link GraceTerms}.
+     * Returns the command for a deletion whose need for disk space and heap is not checked. If the operator has chosen
+     * the grace period, the command still gets {@link GraceTerms}, which keep that period from being cut short.
+     *
+     * @param allowsTerms whether the cluster has enabled {@code KEPT_GRACE}
      */
     static RetireTenant unchecked(RetireTenant wanted, boolean chosen, boolean allowsTerms) {
         return chosen && allowsTerms

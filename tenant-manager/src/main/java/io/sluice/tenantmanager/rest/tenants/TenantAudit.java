@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lists the audit records about one tenant. The tenant's own API keys get only successful changes, without moves
- * between shards.
+ * Handles the request that lists the audit records about one tenant, newest first. An operator gets all of them. The
+ * tenant's own clients get only successful changes, without the moves of groups between shards.
  */
 public final class TenantAudit {
     private static final int DEFAULT_LIMIT = 100;

@@ -22,8 +22,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a tenant's definition to a document without secrets and defaults, which {@code PUT ?exact=true} accepts. It
- * also completes and checks such documents.
+ * Converts a tenant's settings, groups, queues and API keys to one JSON document without secrets and default values,
+ * for configuration as code. {@code PUT ?exact=true} accepts that document, and resets the settings and options that it
+ * omits. For that, {@link TenantHandlers} calls the {@code complete} methods, which fill in the defaults.
  */
 final class TenantDeclarations {
     private TenantDeclarations() {}
@@ -114,8 +115,9 @@ final class TenantDeclarations {
     }
 
     /**
-     * Refuses a body that creates a signing key or changes a key's signing. A signing secret is encrypted for a tenant
-     * that already exists, so this request can only repeat an existing one.
+     * Refuses a body that creates a signing key (an API key that verifies signed requests), or changes a key's signing.
+     * Such a key's secret is encrypted under the tenant's id, which a request that may create the tenant does not have
+     * yet. So the body can only repeat an existing signing key.
      */
     static void checkSigning(@Nullable TenantRecord before, JsonObject body) {
         JsonArray keys = body.getJsonArray("keys", new JsonArray());

@@ -134,8 +134,8 @@ public final class TenantHandlers {
     }
 
     /**
-     * Applies a tenant's own definition. The command contains no setting and no unchanged API key, so it cannot undo an
-     * operator's concurrent change.
+     * Applies the document with which a tenant declares its own groups, queues and API keys. The command leaves out the
+     * plan, the limits and unchanged API keys, so it cannot undo an operator's concurrent change of them.
      */
     public void putDefinition(Request request) {
         TenantRecord tenant = request.tenant(state);
@@ -220,8 +220,8 @@ public final class TenantHandlers {
     }
 
     /**
-     * Returns the owner or the contact from the body. In an older format version an empty text becomes null, because it
-     * changes nothing there and need not be refused.
+     * Returns the owner or the contact from the body. Until the cluster enables {@code TENANT_OWNERS}, an empty text
+     * becomes null: it would change nothing, and so need not be refused.
      */
     private @Nullable String ownership(JsonObject body, String field) {
         return FormatFeature.TENANT_OWNERS.isIn(state.cluster().version())
@@ -336,6 +336,10 @@ public final class TenantHandlers {
         return Views.tenant(state, same && tenant != null ? tenant : decided);
     }
 
+    /**
+     * Returns the tenant's JSON with its endpoints, and with the generated secrets of the API keys that the request
+     * created.
+     */
     private JsonObject onboarded(Done done, Map<String, String> made) {
         JsonObject view = withEndpoints(now(done));
         for (Object item : view.getJsonArray("keys", new JsonArray())) {

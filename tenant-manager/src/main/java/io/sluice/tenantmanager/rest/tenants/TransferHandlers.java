@@ -29,7 +29,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles the requests that export and import a tenant. The archive is streamed in a single request. */
+/**
+ * Handles the requests that export a tenant to an archive file and import one, through {@link TenantTransfers}. The
+ * archive is streamed as the body of a single response or request.
+ */
 public final class TransferHandlers {
     public static final String IMPORT = "importTenant";
     private static final Logger LOG = LoggerFactory.getLogger(TransferHandlers.class);
@@ -47,7 +50,10 @@ public final class TransferHandlers {
         handlers.put(IMPORT, this::importArchive);
     }
 
-    /** Leaves the body of an operator's import unread, and passes all other requests to {@code bodies}. */
+    /**
+     * Returns a handler that passes requests to the body handler {@code bodies}, except for an operator's import. An
+     * archive can be larger than the heap, so that request is paused until an {@link UploadStream} reads it.
+     */
     public static Handler<RoutingContext> exceptArchives(Handler<RoutingContext> bodies) {
         return ctx -> {
             HttpServerRequest request = ctx.request();

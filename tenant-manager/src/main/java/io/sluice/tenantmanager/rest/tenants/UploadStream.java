@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Presents the body of a paused HTTP request as a blocking input stream. It reads the socket only while a thread waits
- * for data.
+ * Presents the body of a paused HTTP request as a blocking input stream, from which the thread of an import reads the
+ * archive. It reads the socket only while that thread waits for data, so a slow import slows the upload instead of
+ * filling the heap.
  */
 final class UploadStream extends InputStream {
     private static final int BATCH_BYTES = 64 << 10;

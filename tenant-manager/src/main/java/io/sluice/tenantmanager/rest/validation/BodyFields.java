@@ -12,14 +12,15 @@ import java.util.Set;
  */
 record BodyFields(JsonObject description, String method, String path) {
     /**
-     * Returns the field names of the schema that contains a keyword.
+     * Returns the field names of the schema that contains a JSON Schema keyword, such as the
+     * {@code additionalProperties} that an unknown field has violated.
      *
      * @param keyword the keyword's location, as the validator reports it
      */
     Set<String> beside(String keyword) {
         JsonPointer schema =
                 JsonPointer.from(keyword.substring(keyword.indexOf('#') + 1)).parent();
-        // The validator names the schemas within a body by their place in the document, but not the body's own.
+        // The validator locates nested schemas by their path in the document, but the body's own schema as the root.
         Object fields = (schema.isRootPointer() ? bodySchema() : schema)
                 .append("properties")
                 .queryJson(description);

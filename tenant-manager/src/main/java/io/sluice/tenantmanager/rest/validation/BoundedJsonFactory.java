@@ -10,11 +10,12 @@ import java.io.IOException;
 /**
  * Gives Vert.x a JSON codec that retains no long field names (docs/adr/0230).
  *
- * <p>The default codec caches up to 18,000 names of 50,000 characters, which clients choose. Vert.x loads this class as
- * a service, so it covers request bodies, tokens and JSON within attributes alike. Safe for any thread.
+ * <p>The default Jackson codec caches up to 18,000 field names of up to 50,000 characters. Clients choose those names,
+ * and so could fill the heap. Vert.x loads this class as a service, so it applies to request bodies, tokens and JSON
+ * within attributes alike. Safe for any thread.
  */
 public final class BoundedJsonFactory implements io.vertx.core.spi.JsonFactory {
-    /** Longer texts get a cache of their own. */
+    /** A longer JSON document is parsed with a name cache of its own, which is discarded afterwards. */
     private static final int MAX_SHARED_LENGTH = 256;
 
     @Override

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses query parameters that the operation does not have, that are repeated, or that have spaces around their
- * values. A mistyped {@code dryRun} must not make a real change.
+ * Refuses query parameters that an operation of the admin API does not have, that are repeated, or that have spaces
+ * around their values. The OpenAPI validator would let these pass, and a request with a mistyped {@code dryRun} would
+ * then make a real change.
  */
 public final class QueryCheck {
     private final Set<String> known = new TreeSet<>();

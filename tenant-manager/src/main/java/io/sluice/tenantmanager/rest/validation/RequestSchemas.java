@@ -6,9 +6,9 @@ import io.vertx.core.json.pointer.JsonPointer;
 import java.util.Set;
 
 /**
- * Turns the published schemas into the stricter ones that validate requests. The published ones allow unknown fields
- * and values, since a generated client would otherwise fail on a response of a later release. Requests must not have
- * them.
+ * Turns the published OpenAPI schemas into the stricter ones that validate requests. The published ones allow unknown
+ * fields and enum values, since a generated client would otherwise fail on a response of a later release. To
+ * <em>close</em> a schema is to forbid those, so that a misspelled field in a request is refused.
  */
 public final class RequestSchemas {
     private static final String PROPERTIES = "properties";
@@ -22,7 +22,7 @@ public final class RequestSchemas {
 
     private RequestSchemas() {}
 
-    /** Changes the whole description in place, and returns it. */
+    /** Closes all schemas of the description in place, and returns it. */
     public static JsonObject close(JsonObject description) {
         JsonObject schemas = description.getJsonObject("components").getJsonObject("schemas");
         for (String name : schemas.fieldNames()) {
@@ -44,8 +44,9 @@ public final class RequestSchemas {
     }
 
     /**
-     * Merges the fields of a schema's {@code allOf} parts into one list, so that an error can name a field and suggest
-     * another. A later part repeats the type of a field that it narrows, and so replaces the earlier one.
+     * Merges the fields of a schema's {@code allOf} parts into one list, so that an error can name an unknown field and
+     * suggest another. If two parts have the same field, the later one wins; it repeats the field's type, so nothing is
+     * lost.
      */
     private static void joinParts(JsonObject schema, JsonObject description) {
         schema.put(PROPERTIES, fields(schema, description)).put(OTHER_FIELDS, false);
@@ -93,8 +94,8 @@ public final class RequestSchemas {
     }
 
     /**
-     * Lets the schema accept null. Where null has an effect, the published schema omits it, because a generated client
-     * would send it for an unset field.
+     * Lets the schema accept null. The published schema omits null where it has an effect, such as removing a limit,
+     * because a generated client would send null for every unset field.
      */
     private static void acceptNull(JsonObject schema) {
         if (!schema.containsKey(CHOICE)) {

@@ -12,10 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes null lists and maps from the body of one operation, so that handlers treat them as omitted. The schemas allow
- * null because a generated client would otherwise send an unset list as an empty one. In requests where omitting an
- * item deletes it, null is refused: it comes from a blank field in a file, and {@code apply --prune} relies on the
- * refusal. Safe for any thread.
+ * Removes null lists and maps from the request body of one operation, so that handlers treat them as omitted. The
+ * schemas allow null because a generated client would otherwise send an unset list as an empty one.
+ *
+ * <p>A request that replaces a whole document deletes the items that it omits. There, null is refused instead: it
+ * probably comes from a field left blank in a file, and must not delete everything in that list.
+ * {@code sluice apply --prune} relies on the refusal. Safe for any thread.
  */
 public final class UnsetCollections {
     private static final Set<String> OF_WHOLE_DOCUMENTS =

@@ -65,7 +65,7 @@ class MessageSearchTest {
 
     @Test
     void decompressionIsBoundedAndWhatItLeavesOutIsCounted() {
-        String max = "x".repeat(MessageSearch.MAX_PLAIN_BYTES);
+        String max = "x".repeat(MessageSearch.MAX_DECOMPRESSED_BYTES);
         Message damaged = Message.of("").withCompressedBody(new byte[] {-1, -1}, 100);
         MessageSearch search = new MessageSearch("", "", "y");
         assertThat(search.filter(stored(damaged, compressed(max + "y"), compressed(max), damaged), 9)
@@ -88,9 +88,9 @@ class MessageSearchTest {
     void nothingIsInflatedWithoutMemory() {
         MessageSearch search = new MessageSearch("", "", "y");
         PageCharge charge = new PageCharge((tenantId, weight, bytes) -> bytes < 4 << 20 ? () -> {} : null, 1, 1);
-        assertThat(charge.coverRead()).isTrue();
+        assertThat(charge.reserveForRead()).isTrue();
         assertThat(charge.select(stored(compressed("y")), search, 9)).isNull();
-        assertThat(search.plainBytes()).isZero();
+        assertThat(search.decompressedBytes()).isZero();
     }
 
     @Test
@@ -104,7 +104,7 @@ class MessageSearchTest {
                 1,
                 1);
         PeekedMessages page = stored(Message.of(new byte[60_000]).withHeader("h", "\1".repeat(1_000)));
-        assertThat(charge.coverRead()).isTrue();
+        assertThat(charge.reserveForRead()).isTrue();
         assertThat(charge.select(page, null, 9)).isSameAs(page);
         assertThat(held).hasSize(1).allMatch(bytes -> bytes > 7 * 61_000 && bytes < 10 * 61_000);
         charge.close();

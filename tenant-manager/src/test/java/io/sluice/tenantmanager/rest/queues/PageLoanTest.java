@@ -40,7 +40,7 @@ final class PageLoanTest {
         Promise<Void> unread = Promise.promise();
         loan.run(() -> false, lent -> unread.future());
         Future<Boolean> neighbour =
-                loan.run(charge::coverRefused, lent -> Future.succeededFuture(!lent && charge.coverRead()));
+                loan.run(charge::reserveRefused, lent -> Future.succeededFuture(!lent && charge.reserveForRead()));
         Future<Boolean> last = loan.run(
                 () -> false,
                 lent -> Future.succeededFuture(lent && unread.future().isComplete()));
